@@ -1,7 +1,9 @@
 package io.millrace.broker.coordinator;
 
 import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.metadata.LedPartition;
 import org.apache.kafka.common.errors.NotCoordinatorException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 
 /**
  * What a coordinator decided up to some moment: records at the end of its log. Nobody is told before they are on stable storage. Immutable.
@@ -18,9 +20,10 @@ public record Decided(PartitionLog log, long until, int epoch) {
 
     /** Requests it and blocks. @throws org.apache.kafka.common.errors.KafkaStorageException if the disk failed */
     public void awaitDurable() throws InterruptedException {
-        log.awaitDurable(until);
-        if (log.leaderEpoch() > epoch && log.epochAt(until - 1) > epoch) {
-            throw new NotCoordinatorException(log.topicPartition() + ": another node has decided otherwise since");
+        try {
+            new LedPartition(log, epoch).awaitDurable(until);
+        } catch (NotLeaderOrFollowerException moved) {
+            throw new NotCoordinatorException(log.topicPartition() + ": another node may have decided otherwise since", moved);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -32,13 +33,15 @@ public final class Shards<M extends StateMachine> {
 
     private final String topic;
     private final Clockwork clockwork;
+    private final BooleanSupplier mayLead;
     /** How many partitions the topic has, once it is there and it is known which of them this node leads. */
     private final CompletableFuture<Integer> partitions = new CompletableFuture<>();
     private final Map<Integer, CompletableFuture<Shard<M>>> shards = new ConcurrentHashMap<>();
 
-    private Shards(String topic, Clockwork clockwork) {
+    private Shards(String topic, Clockwork clockwork, BooleanSupplier mayLead) {
         this.topic = topic;
         this.clockwork = clockwork;
+        this.mayLead = mayLead;
     }
 
     public static <M extends StateMachine> Shards<M> load(String topic, int partitions, Partitions logs, Clock clock, Clockwork clockwork, Supplier<M> empty) {
@@ -48,7 +51,7 @@ public final class Shards<M extends StateMachine> {
     /** @param replayed called with each before anybody else may use it, and before anything is due in it */
     public static <M extends StateMachine> Shards<M> load(String topic, int partitions, Partitions logs, Clock clock, Clockwork clockwork, Supplier<M> empty,
             Consumer<Shard<M>> replayed) {
-        Shards<M> shards = new Shards<>(topic, clockwork);
+        Shards<M> shards = new Shards<>(topic, clockwork, logs::mayLead);
         Thread.ofVirtual().name("load " + topic).start(() -> {
             try {
                 int count = logs.ensureInternal(topic, partitions, CONFIG);
@@ -162,8 +165,21 @@ public final class Shards<M extends StateMachine> {
         return (key.hashCode() & Integer.MAX_VALUE) % joined(partitions);
     }
 
-    /** The shard of a group or transactional id. @throws NotCoordinatorException if another node has it */
+    /**
+     * The shard of a group or transactional id, to answer a client from.
+     *
+     * @throws NotCoordinatorException if another node has it, or may have: offsets and epochs here would be old, and an answer that decides nothing waits for no replica
+     */
     public Shard<M> of(String key) {
+        Shard<M> shard = held(key);
+        if (!mayLead.getAsBoolean()) {
+            throw new NotCoordinatorException(shard.partition() + ": this node does not reach the others, which may have another coordinator by now");
+        }
+        return shard;
+    }
+
+    /** Likewise without a lease, for this node's own work, which nobody would begin again when the lease is back. */
+    public Shard<M> held(String key) {
         return of(index(key));
     }
 

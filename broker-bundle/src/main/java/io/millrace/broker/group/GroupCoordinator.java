@@ -74,7 +74,7 @@ public final class GroupCoordinator implements AutoCloseable {
     /** @see io.millrace.api.broker.Broker#join */
     public GroupMember join(String group, String clientId, Map<String, Integer> partitions) {
         Member member = LocalMembers.reading(new Member.Identity(clientId + "-" + uniqueId(), null, clientId, HERE, 0, 0), partitions);
-        Shard<GroupShard> shard = shards.of(group);
+        Shard<GroupShard> shard = shards.held(group);
         try {
             shard.run((state, journal) -> {
                 state.membership().enter(group, member, journal);

@@ -217,6 +217,11 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
         return led;
     }
 
+    @Override
+    public boolean mayLead() {
+        return mayLead.getAsBoolean();
+    }
+
     /** @param lease whether this node may lead partitions, asked for each that a client wants */
     public void leadWhile(BooleanSupplier lease) {
         mayLead = lease;

@@ -11,12 +11,19 @@ public record LedPartition(PartitionLog log, int leaderEpoch) {
     /**
      * Blocks until everything before the offset is durable, as {@link PartitionLog#awaitDurable}.
      *
-     * @throws NotLeaderOrFollowerException also if others led the partition meanwhile, and other records have the offset
+     * @throws NotLeaderOrFollowerException also if others led the partition meanwhile, and other records may have the offset
      */
     public void awaitDurable(long offset) throws InterruptedException {
+        // Beforehand, too: a log that was cut may not come to the offset again for long.
+        checkKept(offset);
         log.awaitDurable(offset);
-        if (log.leaderEpoch() > leaderEpoch && log.epochAt(offset - 1) > leaderEpoch) {
-            throw new NotLeaderOrFollowerException(log.topicPartition() + ": what was before offset " + offset + " is not there any more, another node led meanwhile");
+        checkKept(offset);
+    }
+
+    /** Records that took the place of this leadership's may be of an earlier epoch, too: the next leader had more of that one than this node. */
+    private void checkKept(long offset) {
+        if (log.leaderEpoch() > leaderEpoch && log.epochAt(offset - 1) != leaderEpoch) {
+            throw new NotLeaderOrFollowerException(log.topicPartition() + ": what was before offset " + offset + " may be gone, another node may have led meanwhile");
         }
     }
 

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A transaction on its way from prepared to complete: its markers go to every partition, again and again to those whose log does not take them.
- * Ends early only with the node; then it goes on when the node starts again. One thread at a time works on it.
+ * Ends early only with the leadership in which it began; then the next coordinator goes on. One thread at a time works on it.
  */
 final class Completion {
 
@@ -30,6 +30,9 @@ final class Completion {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Set<TopicPartition> left;
     private volatile boolean complete;
+    private volatile boolean askedAgain;
+    /** Null before the first try. */
+    private Shard<TransactionShard> shard;
 
     /** @param keeper of the transaction; @param stopping is down when the node stops */
     Completion(Transaction prepared, Supplier<Shard<TransactionShard>> keeper, Markers markers, CountDownLatch stopping) {
@@ -42,6 +45,17 @@ final class Completion {
 
     boolean isOf(Transaction transaction) {
         return isSame(transaction, prepared);
+    }
+
+    /** Somebody relies on this one instead of beginning another, maybe in a later leadership. */
+    Completion askedAgain() {
+        askedAgain = true;
+        return this;
+    }
+
+    /** To be asked at its end. @return the one that has to go on in its place, not yet started; or null */
+    Completion successor() {
+        return askedAgain && !complete && stopping.getCount() > 0 ? new Completion(prepared, keeper, markers, stopping) : null;
     }
 
     private static boolean isSame(Transaction one, Transaction other) {
@@ -123,7 +137,9 @@ final class Completion {
     }
 
     private boolean isDone() throws InterruptedException {
-        Shard<TransactionShard> shard = keeper.get();
+        if (shard == null) {
+            shard = keeper.get();
+        }
         // The lock is free once the decision is in the log; if the log refused it, it was never taken.
         if (!isSame(shard.run((state, journal) -> state.transaction(prepared.id())), prepared)) {
             return true;

@@ -39,20 +39,31 @@ final class Completions {
      */
     Runnable register(Transaction prepared) {
         Completion completion = registered(prepared);
-        return completion == null ? null : () -> completion.startHere(() -> underWay.remove(prepared.id(), completion));
+        return completion == null ? null : () -> completion.startHere(() -> ended(prepared.id(), completion));
     }
 
     /** On a thread of its own, unless it is on its way already. */
     void start(Transaction prepared) {
         Completion completion = registered(prepared);
         if (completion != null) {
-            completion.start(() -> underWay.remove(prepared.id(), completion));
+            completion.start(() -> ended(prepared.id(), completion));
         }
     }
 
     private Completion registered(Transaction prepared) {
         Completion made = new Completion(prepared, () -> keepers.apply(prepared.id()), markers, stopping);
-        return underWay.compute(prepared.id(), (_, current) -> current != null && current.isOf(prepared) ? current : made) == made ? made : null;
+        return underWay.compute(prepared.id(), (_, current) -> current != null && current.isOf(prepared) ? current.askedAgain() : made) == made ? made : null;
+    }
+
+    private void ended(String id, Completion completion) {
+        underWay.computeIfPresent(id, (_, current) -> current == completion ? goOn(id, completion.successor()) : current);
+    }
+
+    private Completion goOn(String id, Completion successor) {
+        if (successor != null) {
+            successor.start(() -> ended(id, successor));
+        }
+        return successor;
     }
 
     /** Those that meet obstacles go on when the node starts again. Blocks until the others are done. */

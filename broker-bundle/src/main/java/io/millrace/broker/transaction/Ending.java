@@ -2,8 +2,6 @@ package io.millrace.broker.transaction;
 
 import io.millrace.broker.coordinator.Decided;
 import io.millrace.broker.request.Answer;
-import io.millrace.broker.transaction.TransactionShard.End;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
@@ -11,9 +9,9 @@ import org.apache.kafka.common.requests.AbstractResponse;
  * waits for the decision; the one that answers completes the transaction when it is durable.
  *
  * @param decided    the end, among others
- * @param completion brings the transaction to its end, or waits for that; returns whether it is there
+ * @param completion brings the transaction to its end, or waits for that
  */
-record Ending(Decided decided, BooleanSupplier completion, AbstractResponse response) implements Answer {
+record Ending(Decided decided, Runnable completion, AbstractResponse response) implements Answer {
 
     @Override
     public When begin(Runnable ready) {
@@ -22,9 +20,9 @@ record Ending(Decided decided, BooleanSupplier completion, AbstractResponse resp
 
     @Override
     public AbstractResponse await() throws InterruptedException {
-        if (!completion.getAsBoolean()) {
-            decided.awaitDurable();
-        }
+        completion.run();
+        // A completion also ends when its decision was lost with the leadership: only the log tells whether the decision stands.
+        decided.awaitDurable();
         return response;
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.broker.transaction;
 
 import io.millrace.broker.coordinator.Shard;
 import io.millrace.broker.coordinator.Shards;
-import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.metadata.LedPartition;
 import io.millrace.broker.metadata.PartitionState;
@@ -72,7 +71,7 @@ final class Markers {
             int transactionVersion) throws InterruptedException {
         Origin origin = transactionVersion >= 2 ? Origin.COORDINATOR_OF_NEW_EPOCHS : Origin.COORDINATOR;
         Map<TopicPartition, Errors> results = new HashMap<>();
-        Map<PartitionLog, Long> written = new HashMap<>();
+        Map<LedPartition, Long> written = new HashMap<>();
         for (TopicPartition partition : targets) {
             Errors result = Errors.NONE;
             try {
@@ -82,9 +81,9 @@ final class Markers {
                 } else if (groups.contains(partition)) {
                     Shard<?> shard = groups.of(partition.partition());
                     shard.end(producerId, producerEpoch, commit, coordinatorEpoch, origin);
-                    written.put(led.log(), led.log().endOffset());
+                    written.put(led, shard.decided().until());
                 } else {
-                    written.put(led.log(), led.log().append(Shard.marker(producerId, producerEpoch, commit, coordinatorEpoch, clock.millis()), origin,
+                    written.put(led, led.log().append(Shard.marker(producerId, producerEpoch, commit, coordinatorEpoch, clock.millis()), origin,
                             led.leaderEpoch(), true).lastOffset() + 1);
                 }
             } catch (InvalidProducerEpochException | TransactionCoordinatorFencedException late) {
@@ -96,12 +95,12 @@ final class Markers {
             }
             results.put(partition, result);
         }
-        written.keySet().forEach(PartitionLog::requestDurable);
-        for (Map.Entry<PartitionLog, Long> one : written.entrySet()) {
+        written.keySet().forEach(led -> led.log().requestDurable());
+        for (Map.Entry<LedPartition, Long> one : written.entrySet()) {
             try {
                 one.getKey().awaitDurable(one.getValue());
             } catch (ApiException lost) {
-                results.put(one.getKey().topicPartition(), Errors.forException(lost));
+                results.put(one.getKey().log().topicPartition(), Errors.forException(lost));
             }
         }
         return results;

@@ -10,11 +10,11 @@ import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.metadata.Partitions;
 import io.millrace.broker.request.Brokers;
 import io.millrace.broker.request.Handler;
+import io.millrace.broker.transaction.Transaction.Producer;
 import io.millrace.broker.transaction.TransactionGate.Client;
 import io.millrace.broker.transaction.TransactionGate.Entry;
 import io.millrace.broker.transaction.TransactionShard.End;
 import io.millrace.broker.transaction.TransactionShard.Init;
-import io.millrace.broker.transaction.Transaction.Producer;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.HashMap;
@@ -121,7 +121,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     }
 
     private Shard<TransactionShard> keeper(String id) {
-        return shards.of(id);
+        return shards.held(id);
     }
 
     public Shards<TransactionShard> shards() {
@@ -253,7 +253,9 @@ public final class TransactionCoordinator implements AutoCloseable {
             if (own.get() != null) {
                 own.get().run();
             }
-            return end.prepared() != null && completions.await(id);
+            if (end.prepared() != null) {
+                completions.await(id);
+            }
         }, response.apply(end));
     }
 

@@ -173,13 +173,14 @@ final class CrashWorkload implements AutoCloseable {
             writer.stop();
         }
         assertThat(writers.stream().flatMap(writer -> writer.failures().stream())).as("sends that failed").isEmpty();
-        assertThat(transactions.stream().flatMap(writer -> writer.failures().stream())).as("transactional producers that could not go on").isEmpty();
         Map<TopicPartition, TreeMap<Long, String>> plain = readAll(PLAIN, "read_uncommitted");
         Map<TopicPartition, TreeMap<Long, String>> whole = readAll(TRANSACTIONAL, "read_committed");
         verifyIdempotence(plain);
         verifyTransactions(whole);
         verifyReader(uncommitted, plain);
         verifyReader(committed, whole);
+        // After the records: a producer that was fenced may be the sign of a commit that was lost.
+        assertThat(transactions.stream().flatMap(writer -> writer.failures().stream())).as("transactional producers that could not go on").isEmpty();
         int records = plain.values().stream().mapToInt(Map::size).sum();
         while (group.values().size() < records && group.failures().isEmpty()) {
             int seen = group.values().size();

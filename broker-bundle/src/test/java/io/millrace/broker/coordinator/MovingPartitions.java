@@ -1,0 +1,100 @@
+package io.millrace.broker.coordinator;
+
+import io.millrace.broker.log.LogStore;
+import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.metadata.LeadershipListener;
+import io.millrace.broker.metadata.LedPartition;
+import io.millrace.broker.metadata.Partitions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** The partitions of a store, whose leadership a test takes from this node and gives back. Another node leads whatever this one does not. */
+public final class MovingPartitions implements Partitions {
+
+    private final OwnPartitions own;
+    private final Map<TopicPartition, Optional<LedPartition>> moved = new ConcurrentHashMap<>();
+    private final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
+    private volatile boolean leased = true;
+
+    public MovingPartitions(LogStore store) {
+        this.own = new OwnPartitions(store, true);
+    }
+
+    public void lease(boolean valid) {
+        leased = valid;
+    }
+
+    @Override
+    public boolean mayLead() {
+        return leased;
+    }
+
+    public void lose(PartitionLog log) {
+        LedPartition led = leader(log.topicPartition()).orElseThrow();
+        moved.put(log.topicPartition(), Optional.empty());
+        log.follow(log.highWatermark());
+        listeners.forEach(listener -> listener.ended(led));
+    }
+
+    public void lead(PartitionLog log, int epoch) {
+        LedPartition led = new LedPartition(log, epoch);
+        log.lead(epoch, null, Long.MAX_VALUE);
+        moved.put(log.topicPartition(), Optional.of(led));
+        listeners.forEach(listener -> listener.began(led));
+    }
+
+    @Override
+    public Optional<LedPartition> leader(TopicPartition partition) {
+        return moved.getOrDefault(partition, own.leader(partition));
+    }
+
+    @Override
+    public OptionalInt leaderNode(TopicPartition partition) {
+        return OptionalInt.of(leader(partition).isPresent() ? 1 : 2);
+    }
+
+    @Override
+    public void tell(LeadershipListener listener) {
+        listeners.add(listener);
+        own.tell(listener);
+    }
+
+    @Override
+    public boolean hasSuccessors() {
+        return own.hasSuccessors();
+    }
+
+    @Override
+    public Collection<PartitionLog> logs() {
+        return own.logs();
+    }
+
+    @Override
+    public int ensureInternal(String topic, int partitions, Map<String, String> config) {
+        return own.ensureInternal(topic, partitions, config);
+    }
+
+    @Override
+    public Optional<Uuid> topicId(String topic) {
+        return own.topicId(topic);
+    }
+
+    @Override
+    public OptionalLong takeProducerIds(int count) {
+        return own.takeProducerIds(count);
+    }
+
+    @Override
+    public void onTopicDeleted(Consumer<String> listener) {
+        own.onTopicDeleted(listener);
+    }
+}
