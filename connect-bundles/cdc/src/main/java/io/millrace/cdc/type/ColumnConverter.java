@@ -15,6 +15,7 @@ import io.debezium.spi.converter.RelationalColumn;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.sql.SQLXML;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -88,11 +89,20 @@ public final class ColumnConverter implements CustomConverter<SchemaBuilder, Rel
 
     private void registerForm(RelationalColumn given, ConverterRegistration<SchemaBuilder> registration) {
         boolean hex = given.nativeType() == PgOid.BYTEA && config.binaryHandlingMode() == BinaryHandlingMode.HEX;
-        if (hex || given.nativeType() == PgOid.DATE || given.nativeType() == PgOid.NUMERIC || types.get(given.nativeType()).isArrayType()) {
+        if (lacksPlaceholder(given) || given.nativeType() == PgOid.DATE || given.nativeType() == PgOid.NUMERIC || types.get(given.nativeType()).isArrayType()) {
             Column column = column(given);
             SchemaBuilder schema = debezium.schemaBuilder(column);
-            registration.register(hex ? schema.name(HEX) : schema, new ColumnForm(debezium, column, schema, given.defaultValue(), placeholder()));
+            registration.register(hex ? schema.name(HEX) : schema, new ColumnForm(debezium, column, schema, given.defaultValue(), config.getUnavailableValuePlaceholder()));
         }
+    }
+
+    /** Whether the server may keep values apart from their row, and Debezium does not always tell such a one that was not changed from NULL. */
+    private boolean lacksPlaceholder(RelationalColumn given) {
+        return switch (given.nativeType()) {
+            case PgOid.BYTEA -> config.binaryHandlingMode() != BinaryHandlingMode.BYTES;
+            case PgOid.BIT -> given.length().orElse(1) > Long.SIZE;
+            default -> List.of(types.vectorOid(), types.halfVectorOid(), types.sparseVectorOid(), types.geometryOid(), types.geographyOid()).contains(given.nativeType());
+        };
     }
 
     private static Column column(RelationalColumn given) {

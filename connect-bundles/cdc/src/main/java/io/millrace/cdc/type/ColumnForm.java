@@ -5,9 +5,11 @@ import io.debezium.connector.postgresql.PostgresValueConverter;
 import io.debezium.connector.postgresql.UnchangedToastedReplicationMessageColumn;
 import io.debezium.data.SpecialValueDecimal;
 import io.debezium.data.VariableScaleDecimal;
+import io.debezium.data.vector.SparseDoubleVector;
 import io.debezium.relational.Column;
 import io.debezium.relational.ValueConverter;
 import io.debezium.spi.converter.CustomConverter.Converter;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.util.Calendar;
 import java.util.GregorianCalendar;
@@ -34,6 +36,7 @@ final class ColumnForm implements Converter {
     private final Column column;
     private final SchemaBuilder builder;
     private final Object defaultValue;
+    private final byte[] placeholderBytes;
     private final String placeholder;
     private final boolean array;
     private Schema schema;
@@ -43,13 +46,15 @@ final class ColumnForm implements Converter {
      * @param defaultValue in Debezium's form already
      * @param placeholder  of a value that the log does not have
      */
-    ColumnForm(PostgresValueConverter debezium, Column column, SchemaBuilder builder, Object defaultValue, String placeholder) {
+    ColumnForm(PostgresValueConverter debezium, Column column, SchemaBuilder builder, Object defaultValue, byte[] placeholder) {
         this.debezium = debezium;
         this.column = column;
         this.builder = builder;
         this.defaultValue = defaultValue;
-        this.placeholder = placeholder;
-        this.array = builder.type() == Schema.Type.ARRAY;
+        this.placeholderBytes = placeholder;
+        this.placeholder = new String(placeholder, StandardCharsets.UTF_8);
+        // A list with a name is a vector, not an array of the server's.
+        this.array = builder.type() == Schema.Type.ARRAY && builder.name() == null;
     }
 
     @Override
@@ -66,8 +71,8 @@ final class ColumnForm implements Converter {
             form = debezium.converter(column, new Field(column.name(), 0, schema));
         }
         if (value == null) {
-            // Of a deleted row the log has the key alone. Debezium has a zero for each column that may not be NULL.
-            return form.convert(null);
+            // Of a deleted row the log has the key alone. Debezium has a zero for each column that may not be NULL; that of a sparse vector does not fit its schema.
+            return SparseDoubleVector.LOGICAL_NAME.equals(schema.name()) ? new Exact.Blank(schema, placeholder) : form.convert(null);
         }
         if (UnchangedToastedReplicationMessageColumn.isUnchangedToastedValue(value)) {
             return unchanged(value);
@@ -79,20 +84,23 @@ final class ColumnForm implements Converter {
         };
     }
 
-    /** Debezium has a form of its placeholder for lists of some types only, and for others null, which would pass for NULL. */
+    /** Debezium has a form of its placeholder for some types only, and for others null, which would pass for NULL. */
     private Object unchanged(Object value) {
-        if (array) {
+        if (schema.type() == Schema.Type.ARRAY) {
             List<?> known;
             try {
                 known = (List<?>) form.convert(value);
+                ConnectSchema.validateValue(schema, known);
             } catch (RuntimeException noForm) {
                 known = null;
             }
             return new Exact.Array(known, placeholder);
         }
-        return switch (String.valueOf(schema.name())) {
-            case VariableScaleDecimal.LOGICAL_NAME -> new Exact.ScaledDecimal(schema, placeholder);
-            case Decimal.LOGICAL_NAME -> new Exact.Decimal(Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD)), placeholder);
+        return switch (schema.type()) {
+            case STRING -> placeholder;
+            case BYTES -> Decimal.LOGICAL_NAME.equals(schema.name()) ? new Exact.Decimal(Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD)), placeholder)
+                    : placeholderBytes;
+            case STRUCT -> new Exact.Blank(schema, placeholder);
             default -> form.convert(value);
         };
     }
@@ -124,7 +132,7 @@ final class ColumnForm implements Converter {
             return scaled ? VariableScaleDecimal.fromLogical(schema, value) : form.convert(value);
         }
         String text = Double.toString(value.toDouble());
-        return scaled ? new Exact.ScaledDecimal(schema, text) : new Exact.Decimal(Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD)), text);
+        return scaled ? new Exact.Blank(schema, text) : new Exact.Decimal(Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD)), text);
     }
 
     /** A snapshot has dates of the driver, which say their year without its era. */

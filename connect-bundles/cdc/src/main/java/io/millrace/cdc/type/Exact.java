@@ -1,9 +1,10 @@
 package io.millrace.cdc.type;
 
-import io.debezium.data.VariableScaleDecimal;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
@@ -67,15 +68,22 @@ sealed interface Exact {
         }
     }
 
-    /** NaN and the infinities of {@code numeric} without a scale. */
-    final class ScaledDecimal extends Struct implements Exact {
+    /** A struct that says nothing: NaN and the infinities of {@code numeric} without a scale, a geometry or a sparse vector that the log does not have. */
+    final class Blank extends Struct implements Exact {
 
         private final String text;
 
-        ScaledDecimal(Schema schema, String text) {
+        Blank(Schema schema, String text) {
             super(schema);
-            put(VariableScaleDecimal.SCALE_FIELD, 0);
-            put(VariableScaleDecimal.VALUE_FIELD, new byte[1]);
+            for (Field field : schema.fields()) {
+                put(field, switch (field.schema().type()) {
+                    case INT16 -> Short.valueOf((short) 0);
+                    case INT32 -> Integer.valueOf(0);
+                    case BYTES -> new byte[1];
+                    case MAP -> Map.of();
+                    default -> null;
+                });
+            }
             this.text = text;
         }
 

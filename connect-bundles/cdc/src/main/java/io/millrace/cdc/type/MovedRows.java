@@ -1,5 +1,6 @@
 package io.millrace.cdc.type;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.debezium.DebeziumException;
 import io.debezium.bean.StandardBeanNames;
 import io.debezium.bean.spi.BeanRegistry;
@@ -40,10 +41,14 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
     private static final String NAME = "millrace";
     private static final int LONGEST_PLACEHOLDER = 200;
 
+    private final CommitVisibility visibility = new CommitVisibility();
     private RelationalDatabaseSchema tables;
     private PostgresConnection database;
     private String databaseName;
+    private ByteBuffer placeholderBytes;
     private String placeholder;
+    /** As it stands in the JSON of an {@code hstore}. */
+    private String escapedPlaceholder;
 
     /** Sets it behind those that the user has. */
     public static void addTo(Map<String, String> properties) {
@@ -63,6 +68,8 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
         database = beans.lookupByName(StandardBeanNames.JDBC_CONNECTION, PostgresConnection.class);
         databaseName = config.databaseName();
         placeholder = new String(config.getUnavailableValuePlaceholder(), StandardCharsets.UTF_8);
+        placeholderBytes = ByteBuffer.wrap(config.getUnavailableValuePlaceholder());
+        escapedPlaceholder = new String(JsonStringEncoder.getInstance().quoteAsString(placeholder));
     }
 
     @Override
@@ -82,7 +89,7 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
             id = new TableId(databaseName, id.schema(), id.table());
             table = tables.tableFor(id);
         }
-        Object[] there = table == null ? null : read(table, row);
+        Object[] there = table == null ? null : read(table, row, source.getInt64("txId"));
         if (there != null) {
             Struct whole = tables.schemaFor(id).valueFromColumnData(there);
             missing.stream().filter(field -> field.schema().isOptional() || whole.getWithoutDefault(field.name()) != null)
@@ -93,8 +100,9 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
     /** Some values that only look so are read once more, which does no harm. */
     private boolean isMissing(Object value) {
         return switch (value) {
-            case String text -> text.length() < LONGEST_PLACEHOLDER && text.contains(placeholder);
-            case ByteBuffer bytes -> bytes.remaining() == placeholder.length() && StandardCharsets.UTF_8.decode(bytes.duplicate()).toString().equals(placeholder);
+            case String text -> text.length() < LONGEST_PLACEHOLDER && (text.contains(placeholder) || text.contains(escapedPlaceholder));
+            case ByteBuffer bytes -> bytes.equals(placeholderBytes);
+            case byte[] bytes -> ByteBuffer.wrap(bytes).equals(placeholderBytes);
             case Exact exact -> exact.text().equals(placeholder);
             case Map<?, ?> map -> map.containsKey(placeholder);
             case null, default -> false;
@@ -102,15 +110,15 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
     }
 
     /** @return null if there is no such row */
-    private Object[] read(Table table, Struct key) {
+    private Object[] read(Table table, Struct key, Long transaction) {
         try {
-            return select(table, key);
+            return select(table, key, transaction);
         } catch (SQLException _) {
             // The server may have ended the session since the last time.
             database.close();
         }
         try {
-            return select(table, key);
+            return select(table, key, transaction);
         } catch (SQLException e) {
             String state = String.valueOf(e.getSQLState());
             if (GONE.contains(state) || state.startsWith(NO_SUCH_VALUE)) {
@@ -123,7 +131,10 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
         }
     }
 
-    private Object[] select(Table table, Struct key) throws SQLException {
+    private Object[] select(Table table, Struct key, Long transaction) throws SQLException {
+        if (transaction != null) {
+            visibility.await(database.connection(), transaction);
+        }
         List<Field> columns = key.schema().fields();
         String sql = "SELECT * FROM " + quoted(table.id().schema()) + "." + quoted(table.id().table()) + " WHERE "
                 + columns.stream().map(column -> quoted(column.name()) + " = ?").collect(Collectors.joining(" AND "));

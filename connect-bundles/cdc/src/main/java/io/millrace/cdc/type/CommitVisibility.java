@@ -1,0 +1,50 @@
+package io.millrace.cdc.type;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits until queries see a transaction whose commit is in the server's log: that is a moment later, or when a synchronous standby has it. For one thread. */
+final class CommitVisibility {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CommitVisibility.class);
+    /** The log has the lower 32 bits of a transaction's number. Of all numbers that end so, it is the one nearest to the newest. */
+    private static final String VISIBLE = """
+            SELECT txid_visible_in_snapshot(newest + (? - newest)::bit(32)::int, seen) FROM txid_current_snapshot() seen, txid_snapshot_xmax(seen) newest""";
+    /** The standby that the commit waits for may be the capture itself. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
+    private long awaited = -1;
+
+    void await(Connection connection, long transaction) throws SQLException {
+        long begin = System.nanoTime();
+        while (transaction != awaited && !isVisible(connection, transaction)) {
+            if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+                LOG.warn("transaction {} waits for a synchronous standby, so rows whose keys it changed come without their large values; millrace capture snapshot sends them",
+                        transaction);
+                break;
+            }
+            try {
+                Thread.sleep(PAUSE);
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+                throw new SQLException("interrupted while transaction " + transaction + " is waited for", stopped);
+            }
+        }
+        awaited = transaction;
+    }
+
+    private static boolean isVisible(Connection connection, long transaction) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(VISIBLE)) {
+            query.setLong(1, transaction);
+            try (ResultSet row = query.executeQuery()) {
+                return row.next() && row.getBoolean(1);
+            }
+        }
+    }
+}
