@@ -38,6 +38,28 @@ class EveryTypeIT {
         }
     }
 
+    /** The server's log lacks a large value that was not changed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"bytes", "hex", "base64"})
+    void largeBytesAndBitsStayWhenAnotherColumnIsChanged(String form) throws Exception {
+        database.execute("CREATE TABLE source (id int PRIMARY KEY, state int, raw bytea, bits bit(64000))");
+        database.execute("CREATE TABLE target (LIKE source INCLUDING ALL)");
+        database.execute("INSERT INTO source SELECT 1, 0, decode(t, 'hex'), ('x' || t)::bit(64000) FROM (SELECT string_agg(md5(n::text), '') FROM generate_series(1, 500) n) large(t)");
+        List<SourceRecord> captured = new ArrayList<>();
+        try (CaptureFixture capture = new CaptureFixture(database.url(), "public.source", "binary.handling.mode", form)) {
+            captured.addAll(capture.rows(1));
+            database.execute("UPDATE source SET state = 1");
+            captured.addAll(capture.rows(1));
+        }
+        for (boolean schemas : new boolean[] {true, false}) {
+            database.execute("TRUNCATE target");
+            database.task("table.name.format", "target", "insert.mode", "upsert", "pk.mode", "record_key")
+                    .put(captured.stream().map(record -> CaptureFixture.delivered(record, schemas)).toList());
+            String sums = "SELECT state, md5(raw), md5(bits::text) FROM ";
+            assertThat(database.rows(sums + "target")).as("schemas.enable=%s", schemas).isEqualTo(database.rows(sums + "source"));
+        }
+    }
+
     /** The server's log has nothing but the key of a row that is deleted, or whose key is changed. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

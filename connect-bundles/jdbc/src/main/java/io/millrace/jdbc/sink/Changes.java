@@ -46,10 +46,10 @@ final class Changes {
 
     Changes(SinkConfig config, Dialect dialect) {
         this.dialect = dialect;
-        this.reader = new RowReader(config);
         this.tables = new Tables(config, dialect);
         this.mode = config.insertMode();
         this.unavailable = new Unavailable(config.getString("unavailable.value.placeholder"));
+        this.reader = new RowReader(config, unavailable);
     }
 
     /** Forgets what the catalogue said. */

@@ -19,9 +19,10 @@ final class RowReader {
     private final List<String> keyFields;
     private final Set<String> whitelist;
     private final boolean deletes;
-    private final RecordFields recordFields = new RecordFields();
+    private final RecordFields recordFields;
 
-    RowReader(SinkConfig config) {
+    RowReader(SinkConfig config, Unavailable unavailable) {
+        this.recordFields = new RecordFields(unavailable::is);
         this.keyMode = config.keyMode();
         this.keyFields = config.getList("pk.fields");
         this.whitelist = Set.copyOf(config.getList("fields.whitelist"));

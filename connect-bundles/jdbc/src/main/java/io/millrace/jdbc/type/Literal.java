@@ -1,6 +1,7 @@
 package io.millrace.jdbc.type;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.apache.kafka.connect.errors.DataException;
 final class Literal {
 
     private static final int SHOWN = 200;
+    private static final int HAS_SRID = 0x2000_0000;
 
     private Literal() {}
 
@@ -38,9 +40,24 @@ final class Literal {
                     ? elements.entrySet().stream().map(element -> element.getKey() + ":" + element.getValue()).collect(Collectors.joining(",", "{", "}"))
                             + "/" + Fields.of(value, "dimensions") : plain(value);
             case "geometry", "geography" -> Fields.of(value, "wkb") == null ? plain(value)
-                    : (Fields.of(value, "srid") == null ? "" : "SRID=" + Fields.of(value, "srid") + ";") + HexFormat.of().withUpperCase().formatHex(Bytes.of(Fields.of(value, "wkb")));
+                    : HexFormat.of().withUpperCase().formatHex(withSrid(Bytes.of(Fields.of(value, "wkb")), Fields.of(value, "srid")));
             default -> plain(value);
         };
+    }
+
+    /** As PostGIS' extended WKB, which has the SRID behind the byte order and the type: {@code geography} takes no {@code SRID=} before digits. */
+    private static byte[] withSrid(byte[] wkb, Object srid) {
+        if (srid == null || wkb.length < 1 + 2 * Integer.BYTES) {
+            return wkb;
+        }
+        ByteBuffer given = ByteBuffer.wrap(wkb);
+        given.order(given.get() == 0 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
+        int type = given.getInt();
+        if ((type & HAS_SRID) != 0) {
+            given.position(given.position() + Integer.BYTES);
+        }
+        return ByteBuffer.allocate(1 + 2 * Integer.BYTES + given.remaining()).order(given.order()).put(wkb[0]).putInt(type | HAS_SRID)
+                .putInt(Integer.parseInt(srid.toString())).put(given).array();
     }
 
     private static String plain(Object value) {

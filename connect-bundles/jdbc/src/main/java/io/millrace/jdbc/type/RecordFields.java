@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
@@ -24,8 +25,14 @@ public final class RecordFields {
 
     private record Meaning(SemanticType type, int parameter) {}
 
+    private final Predicate<Object> isPlaceholder;
     private String knownHeader;
     private Map<String, Meaning> known = Map.of();
+
+    /** @param isPlaceholder whether a value stands for one that is not there: it stays as it is, whatever its field means */
+    public RecordFields(Predicate<Object> isPlaceholder) {
+        this.isPlaceholder = isPlaceholder;
+    }
 
     /** @return null if the data has no fields */
     public Map<String, Object> read(Headers headers, Object data) {
@@ -33,14 +40,15 @@ public final class RecordFields {
         switch (data) {
             case Struct struct -> {
                 for (Field field : struct.schema().fields()) {
-                    fields.put(field.name(), read(field.schema(), struct.getWithoutDefault(field.name())));
+                    Object value = struct.getWithoutDefault(field.name());
+                    fields.put(field.name(), isPlaceholder.test(value) ? value : read(field.schema(), value));
                 }
             }
             case Map<?, ?> map -> {
                 Map<String, Meaning> meanings = meanings(headers);
                 map.forEach((name, value) -> {
                     Meaning meaning = meanings.get(name);
-                    fields.put(String.valueOf(name), meaning == null ? value : meaning.type().read(value, meaning.parameter()));
+                    fields.put(String.valueOf(name), meaning == null || isPlaceholder.test(value) ? value : meaning.type().read(value, meaning.parameter()));
                 });
             }
             case null, default -> {
