@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
 import java.io.IOException;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -158,10 +159,16 @@ class LedgerFaultsIT {
             }
         }
         updates++;
+        millrace.awaitPlugin(plugin);
+        long begin = System.nanoTime();
         try {
             millrace.sendFile("PUT", "/plugins/" + plugin + "?filename=" + plugin + ".jar", file);
-        } catch (IOException e) {
-            System.out.println(e.getMessage());
+            System.out.printf("updated in %d s%n", Duration.ofNanos(System.nanoTime() - begin).toSeconds());
+        } catch (HttpTimeoutException e) {
+            throw new AssertionError("the update of " + plugin + " does not end:\n" + millrace.output(), e);
+        } catch (IOException refused) {
+            // Connectors may still suffer from the fault before. The former version goes on then, and must lose nothing either.
+            System.out.println(refused.getMessage());
         }
     }
 

@@ -205,11 +205,16 @@ final class Millrace implements AutoCloseable {
 
     /** With a file as the body. */
     JsonNode sendFile(String method, String path, Path body) throws IOException, InterruptedException {
-        return exchange(method, path, HttpRequest.BodyPublishers.ofFile(body));
+        // A plugin's update is answered when all its connectors were handed over.
+        return exchange(method, path, HttpRequest.BodyPublishers.ofFile(body), Duration.ofMinutes(3));
     }
 
     private JsonNode exchange(String method, String path, HttpRequest.BodyPublisher body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url() + path)).timeout(Duration.ofSeconds(20)).header("Content-Type", "application/json")
+        return exchange(method, path, body, Duration.ofSeconds(20));
+    }
+
+    private JsonNode exchange(String method, String path, HttpRequest.BodyPublisher body, Duration limit) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url() + path)).timeout(limit).header("Content-Type", "application/json")
                 .method(method, body).build();
         HttpResponse<byte[]> response = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray());
         if (response.statusCode() / 100 != 2) {
