@@ -147,7 +147,8 @@ final class Ahead implements AutoCloseable {
         Pages.Page page = await(part.page());
         int rows = page.rows().size();
         boolean ranges = inRanges(part.to(), bound.getFirst());
-        if (page.more()) {
+        // Keys without gaps fill a page exactly: nothing is left of such a range, and its width is right.
+        if (page.more() && !(ranges && number(page.rows().getLast().position()) == Long.parseLong(part.to()))) {
             List<String> last = page.rows().getLast().position();
             parts.addFirst(new Part(part.to(), read(last, part.to())));
             width = Math.max(1, width / 2);

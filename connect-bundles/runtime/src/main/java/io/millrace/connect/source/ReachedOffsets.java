@@ -21,8 +21,8 @@ final class ReachedOffsets {
         }
         if (ofPartition != partition && !ofPartition.equals(partition)) {
             settle();
-            partition = ofPartition;
         }
+        partition = ofPartition;
         offset = newOffset;
     }
 
