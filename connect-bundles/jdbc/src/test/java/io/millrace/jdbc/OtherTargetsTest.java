@@ -21,6 +21,7 @@ import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -133,6 +134,17 @@ class OtherTargetsTest {
         }
         assertThat(task.preCommit(Map.of())).isEmpty();
         assertThat(rows("SELECT count(*), count(DISTINCT n), max(n) FROM orders")).containsExactly("18000|18000|17999");
+    }
+
+    @Test
+    void smallBatchesBehindALargeOneAreThereWithTheSecondOfThem() throws SQLException {
+        JdbcSinkTask task = task("auto.create", "true");
+        int next = 0;
+        for (int size : new int[] {2_000, 7, 2_000, 3, 1}) {
+            task.put(IntStream.range(next, next + size).mapToObj(n -> record(null, fields("n", n))).toList());
+            next += size;
+        }
+        assertThat(rows("SELECT count(*), count(DISTINCT n) FROM orders")).containsExactly("4011|4011");
     }
 
     /** The database refuses it while the next batch is read already. */

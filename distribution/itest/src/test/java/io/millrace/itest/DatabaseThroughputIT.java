@@ -3,6 +3,9 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -12,16 +15,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
 
 /**
  * Rows of about 100 bytes on their way from a table into a topic and back into a table, over one connection each: by the JDBC source and sink, as a capture's
  * snapshot and as its changes. Prints rows per second from when a fifth is there until all are, with the processor time that the platform's process needs for a
  * row, and how long a single change takes to its reader. {@code -Dmillrace.database.lanes=source,sink,snapshot,changes,delay} leaves out what is not named;
- * a sink has what a source wrote, and changes come after a snapshot.
+ * a sink has what a source wrote, and changes come after a snapshot. {@code -Dmillrace.database.ranges=2} has the source read ahead, as it does by default.
  */
 @EnabledIfSystemProperty(named = "millrace.database.rows", matches = "\\d+")
 class DatabaseThroughputIT {
 
+    private static final int RANGES = Integer.getInteger("millrace.database.ranges", 0);
     private static final int SINGLE_CHANGES = 1_000;
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(10);
     /** Whether the schema is to stand before every record, as it does by default, and not plain JSON. */
@@ -59,7 +65,7 @@ class DatabaseThroughputIT {
     private static void tables(Millrace millrace, Statement statement, RowMeter meter, String name, String jdbc) throws Exception {
         millrace.send("POST", "/connectors", """
                 {"name": "source-%1$s", "config": {"connector.class": "io.millrace.jdbc.JdbcSourceConnector", %2$s, "table.whitelist": "rows",
-                 "mode": "incrementing", "incrementing.column.name": "id", "topic.prefix": "%1$s-"}}""".formatted(name, jdbc));
+                 "mode": "incrementing", "incrementing.column.name": "id", "topic.prefix": "%1$s-", "ranges.per.table": "%3$d"}}""".formatted(name, jdbc, RANGES));
         meter.pace("JDBC source", () -> meter.end(name + "-rows"));
         if (RowMeter.LANES.contains("sink")) {
             statement.execute("CREATE TABLE " + name + " (LIKE rows INCLUDING INDEXES)");
@@ -69,8 +75,24 @@ class DatabaseThroughputIT {
             meter.pace("JDBC sink", () -> RowMeter.number(statement, "SELECT coalesce(max(id), 0) FROM " + name));
             millrace.send("DELETE", "/connectors/sink-" + name, "");
             assertThat(RowMeter.number(statement, "SELECT count(*) FROM " + name)).isEqualTo(RowMeter.ROWS);
+            copy(statement, meter, name);
         }
         millrace.send("DELETE", "/connectors/source-" + name, "");
+    }
+
+    /** What no sink can exceed on this machine at this moment: the same rows, as a text that is ready, in one statement. */
+    private static void copy(Statement statement, RowMeter meter, String table) throws Exception {
+        CopyManager server = statement.getConnection().unwrap(PGConnection.class).getCopyAPI();
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        server.copyOut("COPY " + table + " TO STDOUT", text);
+        InputStream rows = new ByteArrayInputStream(text.toByteArray());
+        statement.execute("TRUNCATE " + table);
+        long begin = System.nanoTime();
+        long copied = server.copyIn("COPY " + table + " FROM STDIN", rows);
+        meter.tell("a bare COPY, rows/s", copied * 1e9 / (System.nanoTime() - begin));
+        // Else the server would clean it up and write it out during the next measurement.
+        statement.execute("DROP TABLE " + table);
+        statement.execute("CHECKPOINT");
     }
 
     private static void capture(Millrace millrace, EmbeddedPostgres postgres, String name) throws Exception {

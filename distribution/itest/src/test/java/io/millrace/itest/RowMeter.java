@@ -137,7 +137,7 @@ final class RowMeter implements AutoCloseable {
         return processes.stream().mapToLong(process -> process.info().totalCpuDuration().orElseThrow().toNanos()).sum();
     }
 
-    private void tell(String what, double value) {
+    void tell(String what, double value) {
         System.out.printf("%s: %s: %,.1f%n", name, what, value);
         figures.computeIfAbsent(what, _ -> new ArrayList<>()).add(value);
     }

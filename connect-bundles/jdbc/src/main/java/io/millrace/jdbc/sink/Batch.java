@@ -12,6 +12,12 @@ import org.apache.kafka.connect.sink.SinkRecord;
 final class Batch {
 
     private static final int SAMPLES = 20;
+    /** So many may wait for those that are being written, and share a transaction. */
+    private static final int MOST_ROWS = 6_000;
+    /** Small rows are written so quickly that it takes more of them to pay for a commit. */
+    private static final int MOST_SMALL_ROWS = 16_000;
+    private static final int SMALL_LETTERS = 200;
+    private static final int SMALL_COLUMNS = 12;
 
     private final List<SinkRecord> records;
     private final List<Change> changes;
@@ -41,6 +47,11 @@ final class Batch {
             rows++;
         }
         return rows == 0 ? 0 : letters / rows;
+    }
+
+    boolean isFull() {
+        boolean small = !changes.isEmpty() && changes.getLast().values().length <= SMALL_COLUMNS && lettersOfARow() <= SMALL_LETTERS;
+        return records.size() >= (small ? MOST_SMALL_ROWS : MOST_ROWS);
     }
 
     /** Puts later records behind these. */

@@ -37,6 +37,8 @@ final class Changes {
         /** Fields of any row, and those of them that are null where a row does not have them. */
         private final Set<String> fields = new LinkedHashSet<>();
         private final Set<String> nullable = new HashSet<>();
+        /** The fields once more, for the rows that have them all. */
+        private List<String> all = List.of();
         private Table table;
         private String refusal;
         /** Of the latest row, which the next one is mostly like. */
@@ -151,6 +153,7 @@ final class Changes {
         if (mode == InsertMode.INSERT && part.table != null) {
             // A field that is missing is null, unless the table knows better: so rows with different fields go together.
             written.forEach(row -> part.fields.addAll(row.columns().keySet()));
+            part.all = List.copyOf(part.fields);
             for (String field : part.fields) {
                 String column = part.table.column(dialect.kept(field));
                 if (column != null && !part.table.rules().filled().contains(column)) {
@@ -161,7 +164,7 @@ final class Changes {
     }
 
     private Shape shape(Row row, Part part) {
-        List<String> key = List.copyOf(row.key().keySet());
+        List<String> key = row.key().isEmpty() ? List.of() : List.copyOf(row.key().keySet());
         List<String> fields = row.deletes() ? key : fields(row, part);
         if (part.form == null || part.form.deletes != row.deletes() || !part.form.fields.equals(fields) || !part.form.key.equals(key)) {
             Form form = new Form(part.table.name(), row.deletes(), fields, key);
@@ -184,6 +187,9 @@ final class Changes {
     }
 
     private List<String> fields(Row row, Part part) {
+        if (mode == InsertMode.INSERT && row.columns().size() == part.all.size() && !unavailable.isAmong(row.columns().values())) {
+            return part.all;
+        }
         List<String> fields = new ArrayList<>(row.columns().size());
         if (mode == InsertMode.INSERT) {
             for (String field : part.fields) {

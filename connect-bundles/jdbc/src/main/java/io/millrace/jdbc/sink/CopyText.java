@@ -62,6 +62,7 @@ final class CopyText {
             switch (values[i]) {
                 case null -> text.append("\\N");
                 case Long number -> text.append(number.longValue());
+                case Double number -> text.append(number.doubleValue());
                 case byte[] bytes -> text.append("\\\\x").append(HexFormat.of().formatHex(bytes));
                 case String given -> append(given);
                 default -> text.append(values[i]);

@@ -44,6 +44,11 @@ final class PostgresRows implements RowWriter {
     }
 
     @Override
+    public boolean streams() {
+        return copy != null;
+    }
+
+    @Override
     public void write(Connection connection, List<Run> runs, int mostRows) throws SQLException {
         try (PreparedStatement prepared = connection.prepareStatement(statement)) {
             int waiting = 0;

@@ -23,4 +23,9 @@ interface RowWriter {
      * @param mostRows how many rows may go without an answer
      */
     void write(Connection connection, List<Run> runs, int mostRows) throws SQLException;
+
+    /** Whether the server takes many rows while they are sent, not as the parameters of a statement. */
+    default boolean streams() {
+        return false;
+    }
 }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class Unavailable {
     boolean is(Object value) {
         return switch (value) {
             case String given -> lengths.get(given.length()) && texts.contains(given);
+            case Number _ -> false;
             case byte[] given -> Arrays.equals(given, bytes);
             case ByteBuffer given -> given.equals(ByteBuffer.wrap(bytes));
             case List<?> list when list.size() == 1 -> list.getFirst() != null && is(list.getFirst());
@@ -42,6 +44,15 @@ final class Unavailable {
             case Map<?, ?> map when map.size() == 1 -> text.equals(map.get(text));
             case null, default -> false;
         };
+    }
+
+    boolean isAmong(Collection<Object> values) {
+        for (Object value : values) {
+            if (is(value)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isNumbers(List<?> list) {

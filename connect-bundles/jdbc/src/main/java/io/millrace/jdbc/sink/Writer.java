@@ -8,10 +8,16 @@ import java.util.List;
 /** Sends runs to the server, those of the same shape in a row together. */
 final class Writer {
 
+    /** A stream's end is a pause for the server, and its length costs no memory. */
+    private static final int MOST_STREAMED = 20_000;
+
     private final int batchSize;
+    private final boolean demanded;
     private int mostRows;
 
-    Writer(int batchSize) {
+    /** @param demanded whether the user has named the size */
+    Writer(int batchSize, boolean demanded) {
+        this.demanded = demanded;
         this.batchSize = batchSize;
         mostRows = batchSize;
     }
@@ -37,7 +43,7 @@ final class Writer {
             }
             if (!shape.writesNothing()) {
                 try {
-                    shape.writer().write(connection, runs.subList(next, end), mostRows);
+                    shape.writer().write(connection, runs.subList(next, end), shape.writer().streams() && !demanded && mostRows == batchSize ? MOST_STREAMED : mostRows);
                 } catch (BatchUpdateException e) {
                     throw plain(e);
                 }

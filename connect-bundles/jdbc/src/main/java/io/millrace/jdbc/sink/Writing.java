@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one task writes, over one connection. A small batch is in the tables when {@link #put} returns. Of large ones the database writes some while the next are
+ * What one task writes, over one connection. A small batch is in the tables when {@link #put} returns, unless it ends a row of large ones. Of large ones the database writes some while the next are
  * read; these are kept here until they are written, and whatever the database cannot take now, for a reason that is not in its records, is tried again. For one thread.
  */
 public final class Writing {
@@ -32,8 +32,8 @@ public final class Writing {
     private static final long QUICK_NANOS = 5_000_000_000L;
     /** From here on there is more to come, and whoever writes it sooner is better off than who is told at once. */
     private static final int MANY = 500;
-    /** Records that may wait for the ones that are being written; then they share a transaction. */
-    private static final int MOST_WAITING = 6_000;
+    /** How long what was taken waits for further records. */
+    private static final long LINGER_MS = 50;
     /** Rows of this size are worth the memory of one batch only. */
     private static final int LARGE_ROW = 4_000;
 
@@ -57,6 +57,7 @@ public final class Writing {
     /** What has been taken and is being written, or was refused; and what comes behind it. */
     private Batch begun;
     private Batch waiting;
+    private boolean lastWasLarge;
 
     /** @param topicIds tells a topic from a later one of the same name */
     public Writing(Map<String, String> properties, SinkTaskContext context, UnaryOperator<String> topicIds) {
@@ -64,7 +65,7 @@ public final class Writing {
         this.connector = properties.getOrDefault("name", "");
         this.context = context;
         this.topicIds = topicIds;
-        this.writer = new Writer(config.getInt("batch.size"));
+        this.writer = new Writer(config.getInt("batch.size"), properties.containsKey("batch.size"));
         this.transactions = new Transactions("jdbc-sink-" + connector);
     }
 
@@ -103,7 +104,10 @@ public final class Writing {
             settle();
             return;
         }
-        Batch batch = records.size() < MANY ? null : read(records);
+        // Each fetch ends with a small batch. To wait for that one would have the database and this thread take turns.
+        boolean flows = records.size() >= MANY || lastWasLarge && begun != null;
+        lastWasLarge = records.size() >= MANY;
+        Batch batch = flows ? read(records) : null;
         if (batch == null) {
             settle();
             complete(records);
@@ -111,7 +115,7 @@ public final class Writing {
         }
         if (batch.lettersOfARow() > LARGE_ROW) {
             settle();
-        } else if (transactions.isDone() || waiting != null && waiting.records().size() >= MOST_WAITING) {
+        } else if (transactions.isDone() || waiting != null && waiting.isFull()) {
             settleBegun();
         }
         if (waiting == null) {
@@ -122,6 +126,7 @@ public final class Writing {
         if (begun == null) {
             begin();
         }
+        context.timeout(LINGER_MS);
     }
 
     /** @return null if the records are better written alone */

@@ -34,8 +34,12 @@ public final class RecordFields {
         this.isPlaceholder = isPlaceholder;
     }
 
-    /** @return null if the data has no fields */
+    /** @return null if the data has no fields; not to be changed, for it may be the data itself */
+    @SuppressWarnings("unchecked")
     public Map<String, Object> read(Headers headers, Object data) {
+        if (headers.isEmpty() && data instanceof HashMap<?, ?> map && hasNames(map)) {
+            return (Map<String, Object>) map;
+        }
         Map<String, Object> fields = new LinkedHashMap<>();
         switch (data) {
             case Struct struct -> {
@@ -60,6 +64,15 @@ public final class RecordFields {
             pairs(String.valueOf(exact.value())).forEach(fields::replace);
         }
         return fields;
+    }
+
+    private static boolean hasNames(Map<?, ?> map) {
+        for (Object key : map.keySet()) {
+            if (!(key instanceof String)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The value as what its schema says it is; as it came if that is all that there is to say. */
