@@ -144,7 +144,7 @@ class LedgerIT {
     }
 
     /** The jar that the test itself reads the copy with. */
-    private static Path driver(String target) throws SQLException, URISyntaxException {
+    static Path driver(String target) throws SQLException, URISyntaxException {
         return Path.of(DriverManager.getDriver(target).getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
     }
 

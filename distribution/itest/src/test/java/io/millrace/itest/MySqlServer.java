@@ -20,16 +20,22 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A MySQL with a data folder and a port of its own, of the programs on {@code PATH} or in the folder {@code -Dmysql.home=}. */
+/** A MySQL with a data folder and a port of its own, of the programs on {@code PATH} or in the folder {@code -Dmysql.home=}; or a MariaDB. */
 final class MySqlServer implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Path MARIADB = Path.of("/usr/sbin/mariadbd");
 
-    private final Process process;
+    private final String kind;
+    private final List<String> command;
+    private final Path log;
     private final int port;
+    private Process process;
 
-    private MySqlServer(Process process, int port) {
-        this.process = process;
+    private MySqlServer(String kind, List<String> command, Path log, int port) {
+        this.kind = kind;
+        this.command = command;
+        this.log = log;
         this.port = port;
     }
 
@@ -46,16 +52,38 @@ final class MySqlServer implements AutoCloseable {
         List<String> line = new ArrayList<>(List.of(server));
         line.addAll(common);
         line.addAll(List.of("--port=" + port, "--bind-address=127.0.0.1", "--socket=" + data.resolve("s"), "--mysqlx=OFF", "--gtid-mode=ON", "--enforce-gtid-consistency=ON"));
-        MySqlServer started = new MySqlServer(new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile()).start(), port);
+        return new MySqlServer("mysql", line, log, port).launch();
+    }
+
+    /** Debian's MariaDB, with a log that is as durable as its tables. Skips the test where there is none. */
+    static MySqlServer startMariaDb(Path folder) throws IOException, InterruptedException {
+        assumeTrue(Files.isExecutable(MARIADB), "MariaDB is not installed (Debian's package mariadb-server)");
+        Path data = folder.resolve("mariadb");
+        Path log = folder.resolve("mariadb.log");
+        String user = "--user=" + System.getProperty("user.name");
+        run(log, List.of("mariadb-install-db", "--no-defaults", user, "--datadir=" + data, "--auth-root-authentication-method=normal", "--skip-test-db"));
+        int port = FreePort.find();
+        return new MySqlServer("mariadb", List.of(MARIADB.toString(), "--no-defaults", user, "--datadir=" + data, "--port=" + port, "--bind-address=127.0.0.1",
+                "--socket=" + data.resolve("s"), "--log-bin=log", "--binlog-format=ROW", "--sync-binlog=1", "--server-id=1", "--character-set-server=utf8mb4"), log, port).launch();
+    }
+
+    private MySqlServer launch() throws IOException {
+        process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
         long end = System.nanoTime() + LIMIT.toNanos();
-        while (!started.answers()) {
-            if (System.nanoTime() > end || !started.process.isAlive()) {
-                started.process.destroyForcibly();
-                throw new AssertionError("MySQL does not start: " + Files.readString(log));
+        while (!answers()) {
+            if (System.nanoTime() > end || !process.isAlive()) {
+                process.destroyForcibly();
+                throw new AssertionError(kind + " does not start: " + Files.readString(log));
             }
             Pause.aMoment();
         }
-        return started;
+        return this;
+    }
+
+    /** Ends it by SIGKILL, and starts it again. */
+    void crash() throws IOException, InterruptedException {
+        process.destroyForcibly().waitFor();
+        launch();
     }
 
     /** What Debian calls {@code mysqld} is MariaDB. */
@@ -92,7 +120,7 @@ final class MySqlServer implements AutoCloseable {
     }
 
     private Connection connect() throws SQLException {
-        return DriverManager.getConnection("jdbc:mysql://" + address() + "/?allowPublicKeyRetrieval=true", "root", "");
+        return DriverManager.getConnection("jdbc:" + kind + "://" + address() + "/?allowPublicKeyRetrieval=true", "root", "");
     }
 
     void run(String... statements) throws SQLException {

@@ -1,0 +1,143 @@
+package io.millrace.itest;
+
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** An application that inserts, changes, renumbers and deletes the rows of one table of a MariaDB, in concurrent transactions, and goes on when the server is back. */
+final class Payments implements AutoCloseable {
+
+    private static final int WRITERS = 3;
+    /** So many that most rows are not touched again, which would hide a change that was lost. */
+    private static final int KEYS = 20_000;
+
+    private final String url;
+    private final List<Thread> writers = new ArrayList<>();
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private final List<String> numbers = new CopyOnWriteArrayList<>(List.of("amount"));
+    private volatile boolean enough;
+
+    private Payments(String url) {
+        this.url = url;
+    }
+
+    static Payments begin(String url, long seed) throws SQLException {
+        Payments payments = new Payments(url);
+        payments.define("CREATE TABLE payments (id int PRIMARY KEY, amount decimal(12, 2) NOT NULL, due date, note text, raw blob)");
+        for (int i = 0; i < WRITERS; i++) {
+            Random random = new Random(seed * 31 + i);
+            payments.writers.add(Thread.ofPlatform().name("payments " + i).start(() -> payments.write(random)));
+        }
+        return payments;
+    }
+
+    void addColumn() throws SQLException {
+        String name = "fee" + numbers.size();
+        define("ALTER TABLE payments ADD COLUMN " + name + " bigint AFTER id");
+        numbers.add(name);
+    }
+
+    private void define(String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private void write(Random random) {
+        while (!enough) {
+            try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement()) {
+                while (!enough) {
+                    statement.execute("BEGIN");
+                    for (int i = random.nextInt(5); i >= 0; i--) {
+                        statement.execute(change(random));
+                        Pause.ofWriter(random.nextInt(60_000_000));
+                    }
+                    statement.execute(random.nextInt(10) == 0 ? "ROLLBACK" : "COMMIT");
+                }
+            } catch (SQLException e) {
+                // To be expected: the server is away, a key is taken, a deadlock.
+                if (!String.valueOf(e.getSQLState()).matches("08...|23000|40001")) {
+                    failures.add(e.getSQLState() + " " + e.getMessage());
+                }
+                Pause.aMoment();
+            }
+        }
+    }
+
+    private String change(Random random) {
+        String some = " WHERE id >= " + random.nextInt(KEYS) + " ORDER BY id LIMIT ";
+        return switch (random.nextInt(7)) {
+            case 0 -> "DELETE FROM payments" + some + 1;
+            case 1 -> "UPDATE payments SET id = " + random.nextInt(KEYS) + some + 1;
+            case 2 -> "UPDATE payments SET " + LedgerValues.any(random, numbers) + " = " + random.nextInt() + some + 3;
+            case 3 -> "UPDATE payments SET due = NULL, raw = x'" + digits(random) + "'" + some + 1;
+            default -> "INSERT INTO payments (id, amount, due, note, raw) VALUES (%d, %d / 100, '2026-01-01' + INTERVAL %d DAY, 'ü€😀''%s', x'%s')"
+                    .formatted(random.nextInt(KEYS), random.nextInt(), random.nextInt(999), digits(random), digits(random));
+        };
+    }
+
+    /** Now and then so many that PostgreSQL keeps them apart from their row. */
+    private static String digits(Random random) {
+        byte[] bytes = new byte[random.nextInt(10) == 0 ? 5_000 : random.nextInt(20)];
+        random.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    /** The table of any database, in a form that is the same for all; empty while it cannot be read. */
+    static Set<String> rows(String url) {
+        try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT * FROM payments")) {
+            Set<String> rows = new HashSet<>();
+            while (row.next()) {
+                Map<String, Object> values = new TreeMap<>();
+                for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+                    if (row.getObject(i) != null) {
+                        values.put(row.getMetaData().getColumnLabel(i), value(row, i));
+                    }
+                }
+                rows.add(values.toString());
+            }
+            return rows;
+        } catch (SQLException _) {
+            return Set.of();
+        }
+    }
+
+    private static Object value(ResultSet row, int column) throws SQLException {
+        return switch (row.getMetaData().getColumnLabel(column)) {
+            case "amount" -> new BigDecimal(row.getString(column)).stripTrailingZeros();
+            case "raw" -> Arrays.hashCode(row.getBytes(column));
+            case "note" -> row.getString(column).hashCode();
+            default -> row.getString(column);
+        };
+    }
+
+    /** @return what went wrong that was not to be expected */
+    List<String> end() throws InterruptedException {
+        close();
+        for (Thread writer : writers) {
+            writer.join();
+        }
+        return List.copyOf(failures);
+    }
+
+    @Override
+    public void close() {
+        enough = true;
+    }
+}
