@@ -76,7 +76,7 @@ public final class ColumnConverter implements CustomConverter<SchemaBuilder, Rel
         if (config == null) {
             return;
         }
-        if (textColumns.contain(given.dataCollection(), given.name())) {
+        if (textColumns.contain(given)) {
             // Of a deleted row the log has the key alone, also where other columns may not be NULL.
             String absent = given.isOptional() ? null : "";
             registration.register(SchemaBuilder.string(), value -> value == null ? absent : value == given.defaultValue() ? value.toString() : text(value));

@@ -1,18 +1,23 @@
 package io.millrace.cdc.type;
 
 import io.debezium.connector.postgresql.connection.PostgresConnection;
+import io.debezium.spi.converter.RelationalColumn;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.connect.errors.RetriableException;
 
-/** Which columns have a type that Debezium has no form for, by the server's catalogue. */
+/**
+ * Which columns have a type that Debezium has no form for, by the server's catalogue. The type is the one that the log names: by the time that a change is read, its
+ * column may be gone, or have another name or type.
+ */
 final class TextColumns {
 
     /** Types that Debezium knows, in arrays likewise. */
@@ -24,52 +29,67 @@ final class TextColumns {
     /** Types that Debezium knows, but not in arrays. {@code varbit} is none: it would lose its zeros in front. */
     private static final String[] KNOWN_ALONE = {"money", "interval", "bit", "xml", "point", "tsvector", "hstore", "isbn", "vector", "halfvec", "sparsevec"};
 
-    /** Every table, with those of its columns. What counts of a domain is the type below it. */
-    private static final String QUERY = """
+    private static final String WITH_A_FORM = """
+            SELECT t.oid FROM pg_type t LEFT JOIN pg_type element ON element.typarray = t.oid
+            WHERE CASE WHEN element.oid IS NULL THEN t.typtype = 'e' OR t.typname = ANY(?) OR t.typname = ANY(?) ELSE element.typtype = 'e' OR element.typname = ANY(?) END""";
+    /** Every table, with its columns that are declared with several dimensions, which no type tells. What counts of a domain is the type below it. */
+    private static final String NESTED = """
             WITH RECURSIVE typed(relation, name, dimensions, type) AS (
                 SELECT attrelid, attname, attndims::int, atttypid FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid
                 WHERE relkind IN ('r', 'p') AND attnum > 0 AND NOT attisdropped AND relnamespace <> 'pg_catalog'::regnamespace
                 UNION ALL SELECT relation, name, typndims, typbasetype FROM typed JOIN pg_type ON oid = type AND typtype = 'd')
-            SELECT nspname || '.' || relname, array_agg(name::text) FILTER (WHERE dimensions > 1 OR NOT CASE WHEN element.oid IS NULL
-                THEN t.typtype = 'e' OR t.typname = ANY(?) OR t.typname = ANY(?) ELSE element.typtype = 'e' OR element.typname = ANY(?) END)
-            FROM typed JOIN pg_type t ON t.oid = type AND t.typtype <> 'd' LEFT JOIN pg_type element ON element.typarray = t.oid
+            SELECT nspname || '.' || relname, array_agg(name::text) FILTER (WHERE dimensions > 1)
+            FROM typed JOIN pg_type t ON t.oid = type AND t.typtype <> 'd'
             JOIN pg_class ON pg_class.oid = relation JOIN pg_namespace ON pg_namespace.oid = relnamespace GROUP BY 1""";
 
     private final PostgresConnection database;
     private final Map<String, Set<String>> asked = new HashMap<>();
-    private Map<String, Set<String>> columns = Map.of();
+    private Map<String, Set<String>> nested = Map.of();
+    private Set<Integer> withAForm = Set.of();
 
     TextColumns(PostgresConnection database) {
         this.database = database;
     }
 
     /** Debezium asks once for each column, and for all of a table's again when the table was changed: then the catalogue is read again, too. */
-    boolean contain(String table, String column) {
-        if (!columns.containsKey(table) || !asked.computeIfAbsent(table, _ -> new HashSet<>()).add(column)) {
-            columns = read(table);
-            asked.put(table, new HashSet<>(Set.of(column)));
+    boolean contain(RelationalColumn column) {
+        String table = column.dataCollection();
+        if (!nested.containsKey(table) || !asked.computeIfAbsent(table, _ -> new HashSet<>()).add(column.name())) {
+            try {
+                withAForm = typesWithAForm(database.connection());
+                nested = nestedColumns(database.connection());
+            } catch (SQLException e) {
+                throw new RetriableException("the types of table " + table + " cannot be read: " + e.getMessage(), e);
+            }
+            asked.put(table, new HashSet<>(Set.of(column.name())));
         }
-        return columns.getOrDefault(table, Set.of()).contains(column);
+        return !withAForm.contains(column.nativeType()) || column.jdbcType() == Types.ARRAY && nested.getOrDefault(table, Set.of()).contains(column.name());
     }
 
-    private Map<String, Set<String>> read(String table) {
-        try {
-            Connection connection = database.connection();
-            try (PreparedStatement query = connection.prepareStatement(QUERY)) {
-                query.setArray(1, connection.createArrayOf("text", KNOWN));
-                query.setArray(2, connection.createArrayOf("text", KNOWN_ALONE));
-                query.setArray(3, connection.createArrayOf("text", KNOWN));
-                Map<String, Set<String>> found = new HashMap<>();
-                try (ResultSet rows = query.executeQuery()) {
-                    while (rows.next()) {
-                        Array names = rows.getArray(2);
-                        found.put(rows.getString(1), names == null ? Set.of() : Set.of((String[]) names.getArray()));
-                    }
+    private static Set<Integer> typesWithAForm(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(WITH_A_FORM)) {
+            query.setArray(1, connection.createArrayOf("text", KNOWN));
+            query.setArray(2, connection.createArrayOf("text", KNOWN_ALONE));
+            query.setArray(3, connection.createArrayOf("text", KNOWN));
+            Set<Integer> found = new HashSet<>();
+            try (ResultSet rows = query.executeQuery()) {
+                while (rows.next()) {
+                    // An OID has no sign; Debezium keeps its 32 bits in an int.
+                    found.add((int) rows.getLong(1));
                 }
-                return found;
             }
-        } catch (SQLException e) {
-            throw new RetriableException("the types of table " + table + " cannot be read: " + e.getMessage(), e);
+            return found;
+        }
+    }
+
+    private static Map<String, Set<String>> nestedColumns(Connection connection) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(NESTED); ResultSet rows = query.executeQuery()) {
+            Map<String, Set<String>> found = new HashMap<>();
+            while (rows.next()) {
+                Array names = rows.getArray(2);
+                found.put(rows.getString(1), names == null ? Set.of() : Set.of((String[]) names.getArray()));
+            }
+            return found;
         }
     }
 }

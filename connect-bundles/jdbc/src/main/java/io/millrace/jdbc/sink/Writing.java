@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one task writes, over one connection. A small batch is in the tables when {@link #put} returns, unless it ends a row of large ones. Of large ones the database writes some while the next are
- * read; these are kept here until they are written, and whatever the database cannot take now, for a reason that is not in its records, is tried again. For one thread.
+ * What one task writes, over one connection. A small batch is in the tables when {@link #put} returns, unless it follows a large one. Of large ones the database
+ * writes some while the next are read; these are kept here until they are written, and whatever the database cannot take now, for a reason that is not in its records,
+ * is tried again. For one thread.
  */
 public final class Writing {
 
