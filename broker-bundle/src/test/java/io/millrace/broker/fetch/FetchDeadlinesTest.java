@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -29,11 +30,11 @@ class FetchDeadlinesTest {
         return () -> LockSupport.unpark(waiter);
     }
 
+    /** Waits to be told. Who looked at the clock instead could go on before its deadline is taken off, or although it was forgotten. */
     private void await(long millis) {
-        Deadline deadline = deadlines.in(millis, wakes(Thread.currentThread()));
-        while (!deadlines.isOver(deadline)) {
-            LockSupport.park();
-        }
+        CompletableFuture<Void> told = new CompletableFuture<>();
+        deadlines.in(millis, () -> told.complete(null));
+        told.join();
     }
 
     @Test
