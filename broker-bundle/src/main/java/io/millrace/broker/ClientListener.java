@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Where clients are listened for, as the configuration has it: by {@code listen}, or by Kafka's {@code listeners}.
@@ -24,6 +26,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Optional<HostPort> told) {
 
     static final String USUAL = "PLAINTEXT";
+    private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
     private static final String KEY = "listeners";
     private static final String PROTOCOL = "listen.protocol";
     private static final String ADVERTISED = "advertised.listeners";
@@ -44,7 +47,21 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
         if (!SecurityProtocol.names().contains(protocol)) {
             throw new IllegalStateException(PROTOCOL + "=" + config.get(PROTOCOL) + " is no protocol; there are " + SecurityProtocol.names());
         }
-        return new ClientListener(protocol, SecurityProtocol.forName(protocol), HostPort.parse("listen", config.get("listen")), config.advertised());
+        return new ClientListener(protocol, SecurityProtocol.forName(protocol), HostPort.parse("listen", config.get("listen")), told(config, protocol));
+    }
+
+    /** Kafka has a listener without being told of one, and so its users often set no more than {@code advertised.listeners}. */
+    private static Optional<HostPort> told(BrokerConfig config, String name) {
+        Optional<HostPort> own = config.advertised();
+        Map<String, HostPort> kafkas = own.isPresent() ? Map.of() : addresses(config, ADVERTISED, ofQuorum(config));
+        if (!config.get(ADVERTISED).isBlank() && !kafkas.keySet().equals(Set.of(name))) {
+            LOG.warn("of {}={} only an entry for {} counts, and none beside advertised.listen; name further listeners in {}", ADVERTISED, config.get(ADVERTISED), name, KEY);
+        }
+        return own.or(() -> Optional.ofNullable(kafkas.get(name)));
+    }
+
+    private static Set<String> ofQuorum(BrokerConfig config) {
+        return new HashSet<>(Arrays.asList(config.get("controller.listener.names").toUpperCase(Locale.ROOT).split("\\s*,\\s*")));
     }
 
     private static List<ClientListener> several(BrokerConfig config) {
@@ -57,7 +74,7 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
         if (!config.get("advertised.listen").isBlank()) {
             throw new IllegalStateException("advertised.listen belongs to listen, and " + KEY + " is set; write " + ADVERTISED + "=NAME://" + config.get("advertised.listen"));
         }
-        Set<String> ofQuorum = new HashSet<>(Arrays.asList(config.get("controller.listener.names").toUpperCase(Locale.ROOT).split("\\s*,\\s*")));
+        Set<String> ofQuorum = ofQuorum(config);
         Map<String, HostPort> bound = addresses(config, KEY, ofQuorum);
         Map<String, HostPort> told = addresses(config, ADVERTISED, ofQuorum);
         Map<String, SecurityProtocol> protocols = protocols(config);

@@ -38,6 +38,17 @@ class ClientListenerTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '>', value = {
+        "advertised.listeners=PLAINTEXT://kafka:19092 > kafka:19092",
+        "advertised.listeners=plaintext://kafka:19092,CONTROLLER://kafka:9093 listen=127.0.0.1:9092 > kafka:19092",
+        "advertised.listeners=SASL_SSL://kafka:19092 listen.protocol=SASL_SSL > kafka:19092",
+        "advertised.listeners=PLAINTEXT://kafka:19092 advertised.listen=own:9092 > own:9092",
+        "advertised.listeners=PUBLIC://kafka:19092 > nothing"})
+    void whatIsAdvertisedCountsWithoutListenersToo(String settings, String told) {
+        assertThat(ClientListener.all(config(settings)).getFirst().told().map(HostPort::toString).orElse("nothing")).isEqualTo(told);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '>', value = {
         "listen=0.0.0.0:9092 > lets other machines in without encryption and authentication",
         "listeners=PLAINTEXT://:9092 > lets other machines in without encryption and authentication",
         "listeners=SSL://0.0.0.0:9092 > lets other machines in",
