@@ -2,6 +2,7 @@ package io.millrace.broker;
 
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
+import io.millrace.api.cluster.Lagging;
 import io.millrace.api.cluster.Replication;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -199,6 +201,18 @@ final class SharedCluster implements Cluster, AutoCloseable {
             }
         }
         return new Replication(partitions, leads, lacking, leaderless, awaited);
+    }
+
+    @Override
+    public List<Lagging> lagging(int most) {
+        ClusterImage now = metadata.image();
+        return now.topics().stream().sorted(Comparator.comparing(TopicImage::name))
+                .flatMap(topic -> IntStream.range(0, topic.partitions()).mapToObj(index -> lagging(topic.name(), index, now.partition(topic, index))))
+                .filter(partition -> !partition.behind().isEmpty()).limit(most).toList();
+    }
+
+    private static Lagging lagging(String topic, int index, PartitionState state) {
+        return new Lagging(topic, index, state.leader(), state.replicas().stream().filter(node -> !state.isr().contains(node)).toList());
     }
 
     @Override

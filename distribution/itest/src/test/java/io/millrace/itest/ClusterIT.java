@@ -59,7 +59,8 @@ class ClusterIT {
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_fencedbrokercount")).as("both know it").isEqualTo(2);
                 Result told = Millrace.command(LIMIT, "status", "--data", folder.resolve("b").toString());
                 assertThat(told.exitCode()).as(told.output()).isEqualTo(3);
-                assertThat(told.output()).contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again");
+                assertThat(told.output()).contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again", "lagging:")
+                        .containsPattern(TOPIC + " +0 +\\S+ +\\[[0-9, ]*3");
                 assertSucceeds("plugin", "remove", "early", "--data", folder.resolve("a").toString());
                 deleteTopic(first);
                 createTopic(first);

@@ -61,6 +61,11 @@ public interface Cluster {
         return Replication.UNKNOWN;
     }
 
+    /** The first so many of the partitions that {@link Replication#lacking} counts, by topic and number. */
+    default List<Lagging> lagging(int most) {
+        return List.of();
+    }
+
     /**
      * Has {@code changed} run after each change of what this interface tells; changes that come at once may be told once. Called by one thread, which
      * others wait for, too.

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
+import io.millrace.api.cluster.Lagging;
 import io.millrace.api.cluster.Replication;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.kernel.http.Neighbours;
@@ -19,6 +20,8 @@ public final class ClusterStatus implements HealthCheck {
 
     /** Kind of the shared values that tell since when nodes are gone, by their ids. */
     private static final String GONE = "gone";
+    /** Of a node that is gone all replicas lag, and they may be thousands. */
+    private static final int MOST_LAGGING = 20;
 
     private final Neighbours neighbours;
     private final InstantSource clock;
@@ -67,6 +70,13 @@ public final class ClusterStatus implements HealthCheck {
         }
         root.putObject("partitions").put("all", replication.partitions()).put("lacking_replicas", replication.lacking())
                 .put("without_leader", replication.leaderless());
+        if (replication.lacking() > 0) {
+            ArrayNode lagging = root.putArray("lagging");
+            for (Lagging partition : cluster.lagging(MOST_LAGGING)) {
+                partition.behind().forEach(lagging.addObject().put("topic", partition.topic()).put("partition", partition.partition())
+                        .put("leader", partition.leader()).putArray("not_in_sync")::add);
+            }
+        }
     }
 
     @Override

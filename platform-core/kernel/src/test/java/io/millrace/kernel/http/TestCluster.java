@@ -4,6 +4,7 @@ import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.GroupMember;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
+import io.millrace.api.cluster.Lagging;
 import io.millrace.api.cluster.Replication;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class TestCluster {
     private final Map<String, Integer> holders = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Replication replication = new Replication(0, Map.of(), 0, 0, Set.of());
+    private volatile List<Lagging> lagging = List.of();
 
     /** The node of that framework is there, with the services that a broker registers. */
     public void join(int id, BundleContext context) {
@@ -41,8 +43,9 @@ public final class TestCluster {
         changed();
     }
 
-    public void fares(Replication now) {
+    public void fares(Replication now, Lagging... behind) {
         replication = now;
+        lagging = List.of(behind);
     }
 
     public void put(String kind, String name, byte[] value) {
@@ -64,6 +67,11 @@ public final class TestCluster {
 
         private View(int self) {
             this.self = self;
+        }
+
+        @Override
+        public List<Lagging> lagging(int most) {
+            return lagging;
         }
 
         @Override

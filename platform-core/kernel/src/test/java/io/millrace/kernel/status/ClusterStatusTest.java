@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.cluster.Lagging;
 import io.millrace.api.cluster.Replication;
 import io.millrace.kernel.http.Neighbours;
 import io.millrace.kernel.http.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -63,12 +65,13 @@ class ClusterStatusTest {
         cluster.isLive(2, true);
         cluster.put(Neighbours.ADDRESSES, "2", "10.0.0.2:8083".getBytes(StandardCharsets.UTF_8));
         cluster.give("connect", 2);
-        cluster.fares(new Replication(5, Map.of(1, 2, 2, 3), 1, 0, Set.of()));
+        cluster.fares(new Replication(5, Map.of(1, 2, 2, 3), 1, 0, Set.of()), new Lagging("orders", 4, 1, List.of(2)));
         assertThat(told()).isEqualTo("{\"nodes\":["
                 + "{\"id\":1,\"kafka\":\"node1:9092\",\"http\":\"\",\"live\":true,\"gone_since\":\"\",\"leads\":2,\"duties\":[]},"
                 + "{\"id\":2,\"kafka\":\"node2:9092\",\"http\":\"10.0.0.2:8083\",\"live\":true,\"gone_since\":\"\",\"leads\":3,"
                 + "\"duties\":[\"connect\"]}],"
-                + "\"partitions\":{\"all\":5,\"lacking_replicas\":1,\"without_leader\":0}}");
+                + "\"partitions\":{\"all\":5,\"lacking_replicas\":1,\"without_leader\":0},"
+                + "\"lagging\":[{\"topic\":\"orders\",\"partition\":4,\"leader\":1,\"not_in_sync\":[2]}]}");
         assertThat(status.findings()).isEmpty();
     }
 
