@@ -301,11 +301,12 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         ClusterNode known = node;
         if (known == null) {
             long now = System.currentTimeMillis();
-            return new QuorumStatus(place.node(), 1, 0, List.of(new QuorumStatus.Replica(place.node(), incarnation, true, 0, now, now)));
+            return new QuorumStatus(place.node(), 1, 0, List.of(new QuorumStatus.Replica(place.node(), incarnation, "", true, 0, now, now)));
         }
         Quorum quorum = known.quorum();
         return new QuorumStatus(quorum.leader().orElse(-1), quorum.term(), quorum.appliedIndex(), quorum.progress().stream()
-                .map(one -> new QuorumStatus.Replica(one.member().node(), one.member().id(), one.member().votes(), one.end(), one.heard(), one.caughtUp())).toList());
+                .map(one -> new QuorumStatus.Replica(one.member().node(), one.member().id(), one.member().address(), one.member().votes(), one.end(), one.heard(),
+                        one.caughtUp())).toList());
     }
 
     /** The node has no part in agreeing on the metadata any more. Does not wait for that. */

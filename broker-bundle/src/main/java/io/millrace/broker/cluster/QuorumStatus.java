@@ -13,9 +13,10 @@ public record QuorumStatus(int leader, long term, long applied, List<Replica> re
     /**
      * One copy of the log; times in milliseconds since 1970, or -1.
      *
-     * @param id  of the copy
-     * @param end index of its last entry
+     * @param id      of the copy
+     * @param address {@code host:port} where the others reach it; empty for a node that is alone
+     * @param end     index of its last entry
      */
-    public record Replica(int node, Uuid id, boolean votes, long end, long heard, long caughtUp) {
+    public record Replica(int node, Uuid id, String address, boolean votes, long end, long heard, long caughtUp) {
     }
 }

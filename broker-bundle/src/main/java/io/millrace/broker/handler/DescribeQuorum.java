@@ -9,9 +9,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.Listener;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.NodeCollection;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
@@ -19,9 +23,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
+import org.apache.kafka.common.utils.Utils;
 
 /** Tells who agrees on the metadata, and how far each is. Only their leader knows: others ask it. */
 public final class DescribeQuorum implements Handler {
+
+    /** As Kafka's examples call the one of its quorum. */
+    private static final String LISTENER = "CONTROLLER";
+    /** And with the ids of their folders; an earlier version cannot be written with either. */
+    private static final short FIRST_WITH_NODES = 2;
 
     private final int self;
     private final Supplier<QuorumStatus> status;
@@ -47,7 +57,7 @@ public final class DescribeQuorum implements Handler {
                 return new DescribeQuorumResponse(DescribeQuorumRequest.getTopLevelErrorResponse(Errors.NOT_LEADER_OR_FOLLOWER));
             }
             if (known.leader() == self) {
-                return new DescribeQuorumResponse(data(known));
+                return new DescribeQuorumResponse(data(known, call.version() >= FIRST_WITH_NODES));
             }
             try {
                 return brokers.ask(known.leader(), call.as(DescribeQuorumRequest.class));
@@ -57,15 +67,29 @@ public final class DescribeQuorum implements Handler {
         };
     }
 
-    private static DescribeQuorumResponseData data(QuorumStatus known) {
+    private static DescribeQuorumResponseData data(QuorumStatus known, boolean withNodes) {
         List<ReplicaState> voters = new ArrayList<>();
         List<ReplicaState> observers = new ArrayList<>();
         for (QuorumStatus.Replica replica : known.replicas()) {
-            (replica.votes() ? voters : observers).add(new ReplicaState().setReplicaId(replica.node()).setReplicaDirectoryId(replica.id())
+            (replica.votes() ? voters : observers).add(new ReplicaState().setReplicaId(replica.node()).setReplicaDirectoryId(withNodes ? replica.id() : Uuid.ZERO_UUID)
                     .setLogEndOffset(replica.end()).setLastFetchTimestamp(replica.heard()).setLastCaughtUpTimestamp(replica.caughtUp()));
         }
         PartitionData partition = new PartitionData().setPartitionIndex(0).setLeaderId(known.leader()).setLeaderEpoch((int) known.term())
                 .setHighWatermark(known.applied()).setCurrentVoters(voters).setObservers(observers);
-        return new DescribeQuorumResponseData().setTopics(List.of(new TopicData().setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME).setPartitions(List.of(partition))));
+        return new DescribeQuorumResponseData().setNodes(withNodes ? nodes(known) : new NodeCollection())
+                .setTopics(List.of(new TopicData().setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME).setPartitions(List.of(partition))));
+    }
+
+    private static NodeCollection nodes(QuorumStatus known) {
+        NodeCollection nodes = new NodeCollection();
+        for (QuorumStatus.Replica replica : known.replicas()) {
+            // One that has lost its disk is there twice for a while.
+            if (replica.votes() && !replica.address().isEmpty() && nodes.find(replica.node()) == null) {
+                Node node = new Node().setNodeId(replica.node());
+                node.listeners().add(new Listener().setName(LISTENER).setHost(Utils.getHost(replica.address())).setPort(Utils.getPort(replica.address())));
+                nodes.add(node);
+            }
+        }
+        return nodes;
     }
 }
