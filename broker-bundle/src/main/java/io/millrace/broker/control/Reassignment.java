@@ -35,6 +35,11 @@ public final class Reassignment {
         return !state.adding().isEmpty() || !state.removing().isEmpty();
     }
 
+    /** How many replicas the partition has when a move that is under way is done. */
+    public static int factor(PartitionState state) {
+        return state.replicas().size() - state.removing().size();
+    }
+
     /** The partition stays where it was. Who was to come goes, unless it leads: that one stays until another one does. */
     public static PartitionState cancelled(PartitionState state) {
         List<Integer> stay = state.replicas().stream().filter(node -> !state.adding().contains(node) || node == state.leader()).toList();

@@ -46,14 +46,14 @@ final class AlterPartitionReassignments implements Handler {
         for (ReassignableTopic topic : request.topics()) {
             ReassignableTopicResponse answered = new ReassignableTopicResponse().setName(topic.name());
             for (ReassignablePartition partition : topic.partitions()) {
-                answered.partitions().add(reassign(topic.name(), partition));
+                answered.partitions().add(reassign(topic.name(), partition, request.allowReplicationFactorChange()));
             }
             response.responses().add(answered);
         }
         return Answer.now(new AlterPartitionReassignmentsResponse(response));
     }
 
-    private ReassignablePartitionResponse reassign(String topic, ReassignablePartition partition) {
+    private ReassignablePartitionResponse reassign(String topic, ReassignablePartition partition, boolean anyFactor) {
         ReassignablePartitionResponse answer = new ReassignablePartitionResponse().setPartitionIndex(partition.partitionIndex());
         Optional<TopicImage> image = metadata.image().topic(topic);
         if (image.isEmpty() || partition.partitionIndex() < 0 || partition.partitionIndex() >= image.get().partitions()) {
@@ -61,7 +61,7 @@ final class AlterPartitionReassignments implements Handler {
         }
         try {
             metadata.decide(now -> List.of(new MetadataRecord.PartitionSet(image.get().id(), partition.partitionIndex(),
-                    next(topic, partition, now.partition(image.get(), partition.partitionIndex())))));
+                    next(topic, partition, now.partition(image.get(), partition.partitionIndex()), anyFactor))));
             return answer;
         } catch (NothingToDo done) {
             return answer;
@@ -70,7 +70,7 @@ final class AlterPartitionReassignments implements Handler {
         }
     }
 
-    private PartitionState next(String topic, ReassignablePartition partition, PartitionState state) {
+    private PartitionState next(String topic, ReassignablePartition partition, PartitionState state, boolean anyFactor) {
         if (partition.replicas() == null) {
             if (!Reassignment.isUnderWay(state)) {
                 throw Errors.NO_REASSIGNMENT_IN_PROGRESS.exception();
@@ -82,6 +82,10 @@ final class AlterPartitionReassignments implements Handler {
             throw new NothingToDo();
         }
         Assignments.check(topic + "-" + partition.partitionIndex(), partition.replicas(), metadata);
+        if (!anyFactor && partition.replicas().size() != Reassignment.factor(state)) {
+            throw Errors.INVALID_REPLICATION_FACTOR.exception(topic + "-" + partition.partitionIndex() + " would have " + partition.replicas().size() + " replicas instead of "
+                    + Reassignment.factor(state) + ", which the request forbids; name as many nodes, or allow the change");
+        }
         return Reassignment.begin(state, partition.replicas());
     }
 

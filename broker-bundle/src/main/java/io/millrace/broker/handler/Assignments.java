@@ -42,6 +42,13 @@ final class Assignments {
         }
     }
 
+    /** @throws InvalidReplicaAssignmentException unless a new partition has as many replicas as the topic's first one */
+    static void checkFactor(String what, List<Integer> replicas, int factor) {
+        if (replicas.size() != factor) {
+            throw new InvalidReplicaAssignmentException(what + ": the assignment names " + replicas.size() + " nodes; name " + factor + ", as for partition 0");
+        }
+    }
+
     /**
      * @param assignments that were checked, of new partitions in their order
      * @return empty if a node is alone

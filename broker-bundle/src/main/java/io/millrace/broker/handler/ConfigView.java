@@ -7,6 +7,8 @@ import io.millrace.broker.config.GroupKeys;
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.config.NodeSettings.Level;
 import io.millrace.broker.config.TopicKeys;
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.Replication;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -38,6 +40,18 @@ final class ConfigView {
             }
         }
         return values;
+    }
+
+    /** The same with the {@code min.insync.replicas} that holds for so many replicas: in a cluster, what is set for one node does not count. */
+    static List<Value> withReplicas(List<Value> values, ClusterImage image, int replicas) {
+        return image.nodes().isEmpty() ? values : values.stream().map(value -> value.name.equals(Replication.MIN_ISR) ? minIsr(value, replicas) : value).toList();
+    }
+
+    private static Value minIsr(Value set, int replicas) {
+        List<Level> levels = new ArrayList<>(set.levels);
+        levels.removeIf(level -> level.source() != ConfigSource.TOPIC_CONFIG && level.source() != ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+        levels.add(new Level(set.name, Integer.toString(Replication.usualMinIsr(replicas)), ConfigSource.DEFAULT_CONFIG));
+        return new Value(set.name, levels.getFirst().value(), levels.getFirst().source(), set.readOnly, set.sensitive, set.type, set.description, levels);
     }
 
     static List<Value> ofGroup(Map<String, String> set, NodeSettings node) {

@@ -1,5 +1,6 @@
 package io.millrace.broker.handler;
 
+import io.millrace.broker.control.Reassignment;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
@@ -70,9 +71,13 @@ final class CreatePartitions implements Handler {
         return Answer.now(new CreatePartitionsResponse(response));
     }
 
+    private int factor(TopicImage topic) {
+        return Reassignment.factor(metadata.partition(topic, 0));
+    }
+
     /** @return empty if this node is alone */
     private List<PartitionState> placed(CreatePartitionsTopic asked, TopicImage topic) {
-        return asked.assignments() == null ? metadata.topicChanges().place(asked.count() - topic.partitions(), metadata.partition(topic, 0).replicas().size())
+        return asked.assignments() == null ? metadata.topicChanges().place(asked.count() - topic.partitions(), factor(topic))
                 : Assignments.placed(asked.assignments().stream().map(CreatePartitionsAssignment::brokerIds).toList(), metadata.image());
     }
 
@@ -85,7 +90,11 @@ final class CreatePartitions implements Handler {
                 throw new InvalidReplicaAssignmentException("topic " + asked.name() + ": there are " + asked.assignments().size() + " assignments for "
                         + (asked.count() - topic.partitions()) + " new partitions");
             }
-            asked.assignments().forEach(assignment -> Assignments.check("topic " + asked.name() + ", new partitions", assignment.brokerIds(), metadata));
+            String what = "topic " + asked.name() + ", new partitions";
+            for (CreatePartitionsAssignment assignment : asked.assignments()) {
+                Assignments.check(what, assignment.brokerIds(), metadata);
+                Assignments.checkFactor(what, assignment.brokerIds(), factor(topic));
+            }
         }
         quota.take(asked.count() - topic.partitions());
         if (!validateOnly) {

@@ -95,7 +95,8 @@ final class CreateTopics implements Handler {
                 return result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             }
             result.setNumPartitions(partitions).setReplicationFactor(placed.isEmpty() ? ONE_REPLICA : (short) placed.getFirst().replicas().size());
-            ConfigView.ofTopic(config, metadata.settings()).forEach(value -> result.configs().add(new CreatableTopicConfigs().setName(value.name()).setValue(value.value())
+            List<ConfigView.Value> values = ConfigView.withReplicas(ConfigView.ofTopic(config, metadata.settings()), metadata.image(), result.replicationFactor());
+            values.forEach(value -> result.configs().add(new CreatableTopicConfigs().setName(value.name()).setValue(value.value())
                     .setConfigSource(value.source().id()).setReadOnly(false).setIsSensitive(false)));
             return result;
         } catch (RuntimeException refused) {
@@ -130,7 +131,9 @@ final class CreateTopics implements Handler {
                 throw new InvalidReplicaAssignmentException("topic " + asked.name() + ": partitions must be numbered from 0 without a gap; there is none of number "
                         + index);
             }
-            Assignments.check("topic " + asked.name() + ", partition " + index, assignment.brokerIds(), metadata);
+            String what = "topic " + asked.name() + ", partition " + index;
+            Assignments.check(what, assignment.brokerIds(), metadata);
+            Assignments.checkFactor(what, assignment.brokerIds(), asked.assignments().find(0).brokerIds().size());
         }
         return asked.assignments().size();
     }

@@ -1,7 +1,10 @@
 package io.millrace.broker.handler;
 
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.Replication;
 import io.millrace.broker.metadata.ResourceConfigs;
+import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
@@ -63,12 +66,13 @@ final class DescribeConfigs implements Handler {
 
     private List<ConfigView.Value> values(DescribeConfigsResource asked) {
         String name = asked.resourceName();
-        ResourceConfigs resources = metadata.image().resources();
+        ClusterImage image = metadata.image();
+        ResourceConfigs resources = image.resources();
         return switch (ConfigResource.Type.forId(asked.resourceType())) {
             case TOPIC -> {
                 Topic.validate(name);
-                yield ConfigView.ofTopic(metadata.image().topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("there is no topic " + name)).config(),
-                        metadata.settings());
+                TopicImage topic = image.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("there is no topic " + name));
+                yield ConfigView.withReplicas(ConfigView.ofTopic(topic.config(), metadata.settings()), image, image.partition(topic, 0).established());
             }
             case BROKER -> {
                 if (name.isEmpty()) {
@@ -77,7 +81,8 @@ final class DescribeConfigs implements Handler {
                 if (!name.equals(metadata.self().idString())) {
                     throw Errors.INVALID_REQUEST.exception("Unexpected broker id, expected " + metadata.self().id() + " or an empty string, but received " + name);
                 }
-                yield facts.with(ConfigView.ofNode(metadata.settings()));
+                int replicas = Replication.factor(image.nodes().live().size());
+                yield facts.with(ConfigView.withReplicas(ConfigView.ofNode(metadata.settings()), image, replicas), replicas, !image.nodes().isEmpty());
             }
             case BROKER_LOGGER -> {
                 LoggerLevels.checkNode(name, metadata.self().idString());

@@ -2,6 +2,7 @@ package io.millrace.broker.handler;
 
 import io.millrace.broker.config.NodeSettings.Level;
 import io.millrace.broker.handler.ConfigView.Value;
+import io.millrace.broker.metadata.Replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,18 +16,14 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
  */
 final class NodeFacts {
 
-    private static final String ONE_NODE = "One node, so every partition has one replica";
+    private static final String BY_NODES = "Follows the number of nodes";
+    private static final String FIRST_NODE = "1";
 
     private final List<Value> values = new ArrayList<>();
 
     /** @param inForce by configuration key, with the port that is listened on and the folders that there are */
     NodeFacts(Node told, Map<String, String> inForce) {
-        usual("default.replication.factor", ConfigType.INT, "1", ONE_NODE);
-        usual("offsets.topic.replication.factor", ConfigType.SHORT, "1", ONE_NODE);
-        usual("transaction.state.log.replication.factor", ConfigType.SHORT, "1", ONE_NODE);
-        usual("transaction.state.log.min.isr", ConfigType.INT, "1", ONE_NODE);
-        usual("auto.leader.rebalance.enable", ConfigType.BOOLEAN, "false", "One node, which leads every partition");
-        usual("broker.rack", ConfigType.STRING, null, "One node");
+        usual("broker.rack", ConfigType.STRING, null, "Replicas are spread over nodes, not over racks");
         String authorizer = inForce.getOrDefault("authorizer.class.name", "");
         add("authorizer.class.name", ConfigType.STRING, authorizer, authorizer.isEmpty() ? ConfigSource.DEFAULT_CONFIG : ConfigSource.STATIC_BROKER_CONFIG,
                 "Whether there are access rules");
@@ -38,6 +35,10 @@ final class NodeFacts {
         usual("transaction.two.phase.commit.enable", ConfigType.BOOLEAN, "false", "Two-phase commit is not served");
         ofStart("process.roles", ConfigType.LIST, "broker,controller", "Every node is broker and controller");
         ofStart("broker.id", ConfigType.INT, told.idString(), "As node.id");
+        if (!told.idString().equals(FIRST_NODE)) {
+            // A node that joins is given its number, so its configuration has none.
+            ofStart("node.id", ConfigType.INT, told.idString(), "Number of this node in the cluster");
+        }
         ofStart("listeners", ConfigType.LIST, inForce.get("listeners"), "Where clients are listened for");
         ofStart("advertised.listeners", ConfigType.LIST, inForce.get("advertised.listeners"), "Where clients are told to connect");
         ofStart("cluster.listen", ConfigType.STRING, inForce.get("cluster.listen"), "Where other nodes connect");
@@ -53,12 +54,30 @@ final class NodeFacts {
     }
 
     private void add(String name, ConfigType type, String value, ConfigSource source, String why) {
-        values.add(new Value(name, value, source, true, false, type, why, value == null ? List.of() : List.of(new Level(name, value, source))));
+        values.add(fact(name, type, value, source, why));
     }
 
-    /** @param configured of keys that can be set; a fact of the same name is told instead */
-    List<Value> with(List<Value> configured) {
-        List<Value> all = new ArrayList<>(values);
+    private static Value fact(String name, ConfigType type, String value, ConfigSource source, String why) {
+        return new Value(name, value, source, true, false, type, why, value == null ? List.of() : List.of(new Level(name, value, source)));
+    }
+
+    private static Value byNodes(String name, ConfigType type, Object value) {
+        return fact(name, type, value.toString(), ConfigSource.DEFAULT_CONFIG, BY_NODES);
+    }
+
+    /**
+     * @param configured of keys that can be set; a fact of the same name is told instead
+     * @param replicas   of a new topic whose creator gives no number
+     * @param isShared   whether there are other nodes
+     */
+    List<Value> with(List<Value> configured, int replicas, boolean isShared) {
+        List<Value> all = new ArrayList<>(List.of(
+                byNodes("default.replication.factor", ConfigType.INT, replicas),
+                byNodes("offsets.topic.replication.factor", ConfigType.SHORT, replicas),
+                byNodes("transaction.state.log.replication.factor", ConfigType.SHORT, replicas),
+                byNodes("transaction.state.log.min.isr", ConfigType.INT, Replication.usualMinIsr(replicas)),
+                byNodes("auto.leader.rebalance.enable", ConfigType.BOOLEAN, isShared)));
+        all.addAll(values);
         configured.stream().filter(one -> values.stream().noneMatch(fact -> fact.name().equals(one.name()))).forEach(all::add);
         return all;
     }

@@ -8,7 +8,7 @@ public final class Replication {
     /** As a replication factor: so many as is usual with so many nodes. */
     public static final int BY_NODES = -1;
 
-    private static final String MIN_ISR = "min.insync.replicas";
+    public static final String MIN_ISR = "min.insync.replicas";
     /** With two nodes, a second replica that must always be there makes a partition less available, and one that need not loses records. */
     private static final int ENOUGH = 3;
 
@@ -29,7 +29,12 @@ public final class Replication {
         if (set == null) {
             set = image.resources().of(ConfigResource.Type.BROKER, "").get(MIN_ISR);
         }
-        int wanted = set != null ? Integer.parseInt(set.strip()) : replicas < ENOUGH ? 1 : 2;
+        int wanted = set != null ? Integer.parseInt(set.strip()) : usualMinIsr(replicas);
         return Math.min(wanted, replicas);
+    }
+
+    /** Where neither the topic nor the cluster says it. */
+    public static int usualMinIsr(int replicas) {
+        return replicas < ENOUGH ? 1 : 2;
     }
 }
