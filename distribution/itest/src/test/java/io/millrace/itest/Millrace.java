@@ -183,8 +183,9 @@ final class Millrace implements AutoCloseable {
         }
     }
 
+    /** Three nodes that recover at once on a busy machine take more than a minute. */
     void awaitReady() {
-        await("the platform to be ready", Duration.ofSeconds(60), () -> answers("/status") && answers("/connectors"));
+        await("the platform to be ready", Duration.ofSeconds(180), () -> answers("/status") && answers("/connectors"));
     }
 
     boolean answers(String path) {
