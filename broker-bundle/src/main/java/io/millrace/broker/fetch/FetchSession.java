@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchRequest;
 
 /**
  * What a client keeps fetching, remembered between its requests (KIP-227). A fetch looks only at the partitions that are <em>ready</em>: those
@@ -137,12 +138,14 @@ final class FetchSession {
             throw new FetchSessionIdNotFoundException("fetch session " + id + " is not of " + call.caller().name());
         }
         owner = call.caller().name();
+        // So kafka-replica-verification asks, which compares what the replicas have.
+        boolean ofAnyReplica = FetchRequest.replicaId(request) == FetchRequest.DEBUGGING_CONSUMER_ID;
         for (FetchTopic topic : request.topics()) {
             for (FetchPartition asked : topic.partitions()) {
                 Key key = new Key(topic.topic(), topic.topicId(), asked.partition());
                 FetchedPartition partition = partitions.computeIfAbsent(key, k -> new FetchedPartition(this, k.topic(), k.topicId()));
                 partition.ask(asked);
-                partition.find(metadata, byTopicId, call);
+                partition.find(metadata, byTopicId, ofAnyReplica, call);
                 ready.add(partition);
             }
         }
@@ -155,17 +158,17 @@ final class FetchSession {
                 }
             }
         }
-        refresh(metadata, call);
+        refresh(metadata, ofAnyReplica, call);
         size = partitions.size();
     }
 
     /** Looks up all partitions again if topics, or who may read them, changed since. */
-    private void refresh(ClusterMetadata metadata, Call call) {
+    private void refresh(ClusterMetadata metadata, boolean ofAnyReplica, Call call) {
         ClusterImage now = metadata.image();
         if (seen != now) {
             if (seen != null) {
                 for (FetchedPartition partition : partitions.values()) {
-                    if (partition.find(metadata, byTopicId, call)) {
+                    if (partition.find(metadata, byTopicId, ofAnyReplica, call)) {
                         ready.add(partition);
                     }
                 }

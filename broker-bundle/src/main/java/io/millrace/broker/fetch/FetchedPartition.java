@@ -44,7 +44,8 @@ final class FetchedPartition implements Runnable {
     private final AtomicReference<PartitionLog> armed = new AtomicReference<>();
     private FetchPartition asked;
     private TopicPartition partition;
-    private LedPartition led;
+    private PartitionLog log;
+    private int leaderEpoch;
     private RuntimeException refused;
     private PartitionData found;
     private long limit;
@@ -67,7 +68,7 @@ final class FetchedPartition implements Runnable {
 
     /** The topic's name; null if there is no such topic. */
     String knownTopic() {
-        return led == null ? null : led.log().topicPartition().topic();
+        return log == null ? null : log.topicPartition().topic();
     }
 
     Uuid topicId() {
@@ -78,21 +79,33 @@ final class FetchedPartition implements Runnable {
         asked = request;
     }
 
-    /** Looks up the log. @return whether it is another than before */
-    boolean find(ClusterMetadata metadata, boolean byTopicId, Call call) {
-        LedPartition before = led;
+    /**
+     * Looks up the log.
+     *
+     * @param ofAnyReplica whether a follower's will do
+     * @return whether it is another than before, or of another leadership
+     */
+    boolean find(ClusterMetadata metadata, boolean byTopicId, boolean ofAnyReplica, Call call) {
+        PartitionLog before = log;
+        int epochBefore = leaderEpoch;
         try {
             refused = null;
             String name = !byTopicId ? topic : metadata.image().topic(topicId).map(TopicImage::name)
                     .orElseThrow(() -> new UnknownTopicIdException("there is no topic of id " + topicId));
             partition = new TopicPartition(name, asked.partition());
             call.check(AclOperation.READ, ResourceType.TOPIC, name);
-            led = metadata.led(partition);
-            led.checkEpoch(asked.currentLeaderEpoch());
+            if (ofAnyReplica) {
+                log = metadata.replica(partition);
+            } else {
+                LedPartition led = metadata.led(partition);
+                log = led.log();
+                leaderEpoch = led.leaderEpoch();
+                led.checkEpoch(asked.currentLeaderEpoch());
+            }
         } catch (ApiException failed) {
             refused = failed;
         }
-        boolean other = led != before || refused != null;
+        boolean other = log != before || leaderEpoch != epochBefore || refused != null;
         if (other) {
             disarm();
         }
@@ -129,7 +142,6 @@ final class FetchedPartition implements Runnable {
     }
 
     private int readLog(int left, boolean first, boolean committed) {
-        PartitionLog log = led.log();
         long offset = asked.fetchOffset();
         long stable = log.lastStableOffset();
         long high = log.highWatermark();
@@ -137,7 +149,7 @@ final class FetchedPartition implements Runnable {
         found = new PartitionData().setPartitionIndex(asked.partition()).setHighWatermark(high).setLastStableOffset(stable)
                 .setLogStartOffset(log.startOffset()).setRecords(MemoryRecords.EMPTY).setAbortedTransactions(committed ? List.of() : null);
         if (asked.lastFetchedEpoch() >= 0) {
-            EpochEndOffset diverging = diverging(log);
+            EpochEndOffset diverging = diverging();
             if (diverging != null) {
                 found.setDivergingEpoch(diverging);
                 return 0;
@@ -159,7 +171,7 @@ final class FetchedPartition implements Runnable {
         return found.records().sizeInBytes();
     }
 
-    private EpochEndOffset diverging(PartitionLog log) {
+    private EpochEndOffset diverging() {
         EpochEnd end = log.endOfEpoch(asked.lastFetchedEpoch());
         boolean diverges = end.leaderEpoch() >= 0 && (end.leaderEpoch() < asked.lastFetchedEpoch() || end.endOffset() < asked.fetchOffset());
         return diverges ? new EpochEndOffset().setEpoch(end.leaderEpoch()).setEndOffset(end.endOffset()) : null;
@@ -167,8 +179,7 @@ final class FetchedPartition implements Runnable {
 
     private PartitionData failure(RuntimeException failed) {
         PartitionData data = FetchResponse.partitionResponse(asked.partition(), Errors.forException(failed));
-        if (led != null && failed instanceof OffsetOutOfRangeException) {
-            PartitionLog log = led.log();
+        if (log != null && failed instanceof OffsetOutOfRangeException) {
             data.setHighWatermark(log.highWatermark()).setLogStartOffset(log.startOffset()).setLastStableOffset(log.lastStableOffset());
         }
         return data;
@@ -224,7 +235,6 @@ final class FetchedPartition implements Runnable {
         if (refused != null) {
             return false;
         }
-        PartitionLog log = led.log();
         if (armed.compareAndSet(null, log)) {
             log.addListener(this);
         }
@@ -232,9 +242,9 @@ final class FetchedPartition implements Runnable {
     }
 
     void disarm() {
-        PartitionLog log = armed.getAndSet(null);
-        if (log != null) {
-            log.removeListener(this);
+        PartitionLog heard = armed.getAndSet(null);
+        if (heard != null) {
+            heard.removeListener(this);
         }
     }
 
@@ -249,11 +259,11 @@ final class FetchedPartition implements Runnable {
 
     @Override
     public void run() {
-        PartitionLog log = armed.get();
-        if (log != null) {
+        PartitionLog heard = armed.get();
+        if (heard != null) {
             // In this order: were it free to be armed before, the listener that goes could be the next one, and the log would never be heard again.
-            log.removeListener(this);
-            if (armed.compareAndSet(log, null)) {
+            heard.removeListener(this);
+            if (armed.compareAndSet(heard, null)) {
                 session.news(this);
             }
         }

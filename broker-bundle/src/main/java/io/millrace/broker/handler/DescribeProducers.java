@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.DescribeProducersRequest;
 import org.apache.kafka.common.requests.DescribeProducersResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Shows what is remembered of the idempotent and transactional producers of partitions (KIP-664). */
+/** Shows what is remembered of the idempotent and transactional producers of partitions, by any replica (KIP-664). */
 final class DescribeProducers implements Handler {
 
     private final ClusterMetadata metadata;
@@ -52,7 +52,7 @@ final class DescribeProducers implements Handler {
         try {
             call.check(AclOperation.READ, ResourceType.TOPIC, partition.topic());
             Topic.validate(partition.topic());
-            PartitionLog log = metadata.led(partition).log();
+            PartitionLog log = metadata.replica(partition);
             for (ActiveProducer producer : log.producers().active()) {
                 result.activeProducers().add(new ProducerState().setProducerId(producer.producerId()).setProducerEpoch(producer.epoch())
                         .setLastSequence(producer.lastSequence()).setLastTimestamp(producer.lastTimestamp())

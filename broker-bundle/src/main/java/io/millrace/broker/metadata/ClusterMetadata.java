@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The cluster's metadata as this node knows it, and the logs of the partitions it leads. Thread-safe: changes are serial and block until they
@@ -215,6 +217,16 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
             throw new NotLeaderOrFollowerException(partition + ": this node does not reach the others, which may have another leader by now");
         }
         return led;
+    }
+
+    /** This node's copy of a partition, whoever leads it. Fails as {@link #led} does if it has none. */
+    public PartitionLog replica(TopicPartition partition) {
+        return follower.held().replica(partition).orElseThrow(() -> notLed(partition));
+    }
+
+    /** @see ReplicaRoles#deleted */
+    public CompletableFuture<Errors> deleted(PartitionLog log, long offset) {
+        return follower.held().roles().deleted(log, offset);
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.millrace.broker.log.LogConfig;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.PartitionLog;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,9 +26,9 @@ final class HeldPartitions {
 
     private final int self;
     private final LogStore store;
-    private final Map<TopicPartition, PartitionLog> held = new HashMap<>();
+    private final Map<TopicPartition, PartitionLog> held = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<TopicPartition, LedPartition> led = new ConcurrentHashMap<>();
-    private ReplicaRoles roles = ReplicaRoles.ALONE;
+    private volatile ReplicaRoles roles = ReplicaRoles.ALONE;
     private final List<LeadershipListener> listeners = new ArrayList<>();
 
     HeldPartitions(int self, LogStore store) {
@@ -42,6 +41,10 @@ final class HeldPartitions {
         roles = next;
     }
 
+    ReplicaRoles roles() {
+        return roles;
+    }
+
     /** The next listener, too, is told of all partitions that are led now, and of each change. */
     void tell(LeadershipListener next) {
         listeners.add(next);
@@ -50,6 +53,11 @@ final class HeldPartitions {
 
     Optional<LedPartition> leader(TopicPartition partition) {
         return Optional.ofNullable(led.get(partition));
+    }
+
+    /** Whether this node leads it or follows. */
+    Optional<PartitionLog> replica(TopicPartition partition) {
+        return Optional.ofNullable(held.get(partition));
     }
 
     List<PartitionLog> logs() {

@@ -7,7 +7,7 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Those who wait for records to be committed in one leadership. */
+/** Those who wait in one leadership for its replicas to reach an offset. */
 final class CommitWaiters {
 
     private record Waiter(long offset, Consumer<Errors> then) {
@@ -17,6 +17,10 @@ final class CommitWaiters {
 
     void add(long offset, Consumer<Errors> then) {
         waiting.add(new Waiter(offset, then));
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
     }
 
     /** Takes out those who wait for an offset up to that one. */

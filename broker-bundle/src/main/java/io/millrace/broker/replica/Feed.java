@@ -6,12 +6,14 @@ import io.millrace.broker.peer.PeerStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -31,18 +33,10 @@ final class Feed {
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
     private static final int MOST_BYTES = 8 * 1024 * 1024;
     private static final int MOST_BYTES_OF_ONE = 1024 * 1024;
-
-    /**
-     * Where the follower is in one partition.
-     *
-     * @param told up to where it knows that somebody waits for records to be on stable storage
-     */
-    private record Cursor(FetchPosition position, long journaled, long told) {
-
-        Cursor told(long awaited) {
-            return new Cursor(position, journaled, Math.max(told, awaited));
-        }
-    }
+    /** The high watermark goes with the next records. Where none come it goes alone, but only so often: nobody waits for that. */
+    private static final long TELLING_MILLIS = 500;
+    /** Then the throttle is asked again, for it may have been raised or lifted. */
+    private static final long LONGEST_THROTTLE_MILLIS = 1_000;
 
     private record Prepared(Supply supply, List<Records> records, int bytes) {
     }
@@ -52,6 +46,12 @@ final class Feed {
     private final Function<PartitionId, Leadership> leaderships;
     private final ReplicationThrottle throttle;
     private final Leadership.News news = this::isNew;
+    /** Those that will be looked at again; each record that is appended meanwhile would have one more thread wait. */
+    private final Set<PartitionId> throttled = ConcurrentHashMap.newKeySet();
+    /** Where the follower has something to learn that is not urgent. Of the thread that sends, as the next two. */
+    private final Set<PartitionId> untold = new HashSet<>();
+    private long toldAt = now();
+    private boolean isTimeToTell;
     /** Guarded by the monitor, as what follows. */
     private final Map<PartitionId, Cursor> cursors = new HashMap<>();
     private final Set<PartitionId> waiting = new LinkedHashSet<>();
@@ -83,7 +83,7 @@ final class Feed {
         for (Report.Progress progress : report.progress()) {
             Leadership leadership = leaderships.apply(progress.partition());
             if (leadership != null) {
-                count(leadership, progress.position(), progress.journaled());
+                count(leadership, progress);
             }
         }
         synchronized (this) {
@@ -93,9 +93,7 @@ final class Feed {
                     cursors.remove(progress.partition());
                     waiting.remove(progress.partition());
                 } else {
-                    Cursor before = cursors.get(progress.partition());
-                    boolean isSame = before != null && before.position.leaderEpoch() == progress.position().leaderEpoch();
-                    cursors.put(progress.partition(), new Cursor(progress.position(), progress.journaled(), isSame ? before.told : 0));
+                    cursors.put(progress.partition(), Cursor.of(progress, cursors.get(progress.partition())));
                     waiting.add(progress.partition());
                 }
             }
@@ -107,7 +105,8 @@ final class Feed {
      * Lets the leader know how far the follower is, if its log is a beginning of this one, and has the leader tell what is new from now on. To be called again
      * before anything is sent: the leadership may have begun since the follower reported, and nobody would look at the partition again.
      */
-    private void count(Leadership leadership, FetchPosition position, long journaled) {
+    private void count(Leadership leadership, Report.Progress progress) {
+        FetchPosition position = progress.position();
         if (position.leaderEpoch() != leadership.epoch()) {
             leadership.remove(news);
             return;
@@ -115,7 +114,7 @@ final class Feed {
         leadership.add(news);
         try {
             if (diverging(leadership.log(), position) == null && position.offset() <= leadership.log().endOffset()) {
-                leadership.fetched(new FollowerFetch(follower.node(), follower.nodeEpoch(), position.offset(), journaled));
+                leadership.fetched(new FollowerFetch(follower.node(), follower.nodeEpoch(), position.offset(), progress.journaled()), progress.start());
             }
         } catch (ApiException offline) {
             LOG.debug("{}: {}", leadership.log().topicPartition(), offline.getMessage());
@@ -163,8 +162,8 @@ final class Feed {
 
     /** Blocks until there is something new and the message before is taken in. @return null at the end */
     private synchronized Map<PartitionId, Cursor> next() throws InterruptedException {
-        while (!ended && (waiting.isEmpty() || taken < sent)) {
-            wait();
+        while (!ended && (taken < sent || !isAnyWaiting())) {
+            wait(untold.isEmpty() ? 0 : TELLING_MILLIS);
         }
         if (ended) {
             return null;
@@ -175,6 +174,16 @@ final class Feed {
         }
         waiting.clear();
         return next;
+    }
+
+    private boolean isAnyWaiting() {
+        isTimeToTell = !untold.isEmpty() && now() - toldAt >= TELLING_MILLIS;
+        if (isTimeToTell) {
+            untold.stream().filter(cursors::containsKey).forEach(waiting::add);
+            untold.clear();
+            toldAt = now();
+        }
+        return !waiting.isEmpty();
     }
 
     private Prepared prepare(Map<PartitionId, Cursor> asked) {
@@ -189,15 +198,18 @@ final class Feed {
                 continue;
             }
             Leadership leadership = leaderships.apply(entry.getKey());
-            FetchPosition position = entry.getValue().position;
+            Cursor cursor = entry.getValue();
+            FetchPosition position = cursor.position();
             if (leadership == null || leadership.epoch() != position.leaderEpoch()) {
                 parts.add(new Supply.Part(entry.getKey(), position, null, 0));
                 continue;
             }
-            count(leadership, position, entry.getValue().journaled);
+            count(leadership, cursor.progress());
             long waits = throttle.waits(entry.getKey(), follower.node(), now());
             if (waits > 0) {
-                later(entry.getKey(), waits);
+                if (throttled.add(entry.getKey())) {
+                    later(entry.getKey(), Math.min(waits, LONGEST_THROTTLE_MILLIS));
+                }
                 continue;
             }
             try {
@@ -205,10 +217,13 @@ final class Feed {
                 EpochEnd diverging = diverging(leadership.log(), position);
                 FetchAnswer answer = leadership.answer(diverging);
                 boolean hasRecords = diverging == null && records.sizeInBytes() > 0;
-                boolean hasNews = hasRecords || diverging != null || answer.awaited() > Math.max(entry.getValue().told, entry.getValue().journaled)
-                        || answer.startOffset() > position.offset();
+                boolean hasNews = hasRecords || cursor.isUrgent(answer) || isTimeToTell && cursor.isNews(answer);
+                // What is sent is answered by a report, and then looked at again.
+                if (!hasNews && !cursor.isSettled(answer)) {
+                    untold.add(entry.getKey());
+                }
                 if (hasNews) {
-                    told(entry.getKey(), answer.awaited());
+                    told(entry.getKey(), answer);
                     parts.add(new Supply.Part(entry.getKey(), position, answer, hasRecords ? records.sizeInBytes() : 0));
                     if (hasRecords) {
                         all.add(records);
@@ -230,12 +245,13 @@ final class Feed {
     private void later(PartitionId partition, long millis) {
         Thread.ofVirtual().name("throttled replica").start(() -> {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+            throttled.remove(partition);
             isNew(partition);
         });
     }
 
-    private synchronized void told(PartitionId partition, long awaited) {
-        cursors.computeIfPresent(partition, (_, cursor) -> cursor.told(awaited));
+    private synchronized void told(PartitionId partition, FetchAnswer answer) {
+        cursors.computeIfPresent(partition, (_, cursor) -> cursor.told(answer));
     }
 
     private static Records records(PartitionLog log, FetchPosition position) {

@@ -43,7 +43,7 @@ final class Followed {
     Report.Progress progress() {
         // In this order: what is appended between the two is not told to be stored.
         long stored = log.storedOffset();
-        return new Report.Progress(id, state.position(seen), stored);
+        return new Report.Progress(id, state.position(seen), stored, log.startOffset());
     }
 
     /**
@@ -54,6 +54,7 @@ final class Followed {
     boolean take(Supply.Part part, ByteBuffer records) {
         FetchAnswer answer = part.answer();
         boolean awaited = false;
+        long start = 0;
         switch (state.answered(part.asked(), answer, seen)) {
             case FollowerStep.Ignore _ -> {
                 return false;
@@ -65,7 +66,7 @@ final class Followed {
                 if (records.hasRemaining()) {
                     log.appendAsReplica(MemoryRecords.readableRecords(records), journal);
                 }
-                removeBefore(startOffset);
+                start = startOffset;
             }
         }
         state.done(answer, seen);
@@ -73,6 +74,8 @@ final class Followed {
             highWatermark = state.highWatermark();
             log.follow(highWatermark);
         }
+        // After that, since only what is committed can be removed.
+        removeBefore(start);
         return awaited;
     }
 

@@ -214,7 +214,7 @@ final class Following implements AutoCloseable {
         List<Report.Progress> progress = new ArrayList<>();
         for (PartitionId partition : partitions) {
             Followed known = find(partition);
-            progress.add(known == null ? new Report.Progress(partition, new FetchPosition(Report.GONE, 0, 0), 0) : known.progress());
+            progress.add(known == null ? new Report.Progress(partition, new FetchPosition(Report.GONE, 0, 0), 0, 0) : known.progress());
         }
         try {
             to.write(new Report(supply, progress).bytes());

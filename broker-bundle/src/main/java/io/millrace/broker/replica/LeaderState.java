@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -30,6 +31,9 @@ public final class LeaderState {
     /** What nodes said that are no replicas yet: they may know it earlier than this one, and say it once only if nothing is written. */
     private final Map<Integer, FollowerFetch> early = new HashMap<>();
     private final CommitWaiters waiters = new CommitWaiters();
+    /** Where the followers' logs begin, and who waits for that to be later. */
+    private final Map<Integer, Long> starts = new HashMap<>();
+    private final CommitWaiters deletions = new CommitWaiters();
     /** Everybody this leader asked for since the partition epoch it knows: any of the wishes may have been granted, even one that was refused before. */
     private final Set<Integer> wished = new HashSet<>();
     private Assigned assigned;
@@ -119,6 +123,11 @@ public final class LeaderState {
         advance(now);
     }
 
+    /** A follower has no records before that offset. */
+    public void starts(int replica, long offset) {
+        starts.put(replica, offset);
+    }
+
     /** Up to where every record is on stable storage wherever it has to be. */
     public long committed() {
         return committed;
@@ -147,9 +156,23 @@ public final class LeaderState {
         waiters.add(offset, then);
     }
 
+    /** Likewise, when no follower that may lead next has records before the offset: they would be there again. */
+    public void awaitDeleted(long offset, Consumer<Errors> then) {
+        deletions.add(offset, then);
+    }
+
     /** Those who have not to wait any more, each once; to be run where they may take time. */
     public List<Runnable> due() {
-        return ended ? waiters.all(Errors.NOT_LEADER_OR_FOLLOWER) : waiters.upTo(committed);
+        List<Runnable> due = ended ? waiters.all(Errors.NOT_LEADER_OR_FOLLOWER) : waiters.upTo(committed);
+        if (deletions.isEmpty()) {
+            return due;
+        }
+        return Stream.concat(due.stream(), (ended ? deletions.all(Errors.NOT_LEADER_OR_FOLLOWER) : deletions.upTo(lowWatermark())).stream()).toList();
+    }
+
+    private long lowWatermark() {
+        return followers.keySet().stream().filter(replica -> replica != self && (isInSync(replica) || wished.contains(replica)))
+                .mapToLong(replica -> starts.getOrDefault(replica, 0L)).min().orElse(Long.MAX_VALUE);
     }
 
     /** Another leader, another epoch, or no lease any more: {@link #due} tells all who wait. */

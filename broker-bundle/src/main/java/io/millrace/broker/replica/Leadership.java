@@ -47,8 +47,10 @@ final class Leadership implements Commitment {
      * @param clock         in milliseconds from any beginning
      */
     static Leadership begin(int self, PartitionId id, Assigned assigned, PartitionLog log, long highWatermark, long lagLimit, LongSupplier clock) {
-        long known = Math.max(highWatermark, log.startOffset());
-        LeaderState state = new LeaderState(self, assigned, log.endOffset(), log.storedOffset(), known, lagLimit, clock.getAsLong());
+        // A log whose disk is missing has no offsets. It is led all the same, to be handed over as soon as another node can have it.
+        boolean isThere = log.isOnline();
+        long known = isThere ? Math.max(highWatermark, log.startOffset()) : 0;
+        LeaderState state = new LeaderState(self, assigned, isThere ? log.endOffset() : 0, log.storedOffset(), known, lagLimit, clock.getAsLong());
         Leadership leadership = new Leadership(id, log, clock, state);
         log.lead(state.leaderEpoch(), leadership, state.highWatermark());
         log.addListener(leadership.moved);
@@ -105,9 +107,20 @@ final class Leadership implements Commitment {
         step(() -> { });
     }
 
-    /** A follower whose log is a beginning of this one has so much. */
-    void fetched(FollowerFetch fetch) {
-        step(() -> state.fetched(fetch, clock.getAsLong()));
+    /** A follower whose log is a beginning of this one has so much, from {@code start} on. */
+    void fetched(FollowerFetch fetch, long start) {
+        step(() -> {
+            state.starts(fetch.replica(), start);
+            state.fetched(fetch, clock.getAsLong());
+        });
+    }
+
+    /** @see io.millrace.broker.metadata.ReplicaRoles#deleted */
+    CompletableFuture<Errors> deleted(long offset) {
+        CompletableFuture<Errors> told = new CompletableFuture<>();
+        step(() -> state.awaitDeleted(offset, told::complete));
+        followers.forEach(follower -> follower.of(id));
+        return told;
     }
 
     private void step(Runnable change) {
@@ -187,6 +200,10 @@ final class Leadership implements Commitment {
 
     /** The ISR to ask for, if another one is right; {@link #answered} follows. */
     Optional<IsrWish> wish() {
+        if (!log.isOnline()) {
+            // Nobody can tell who has all that this log had.
+            return Optional.empty();
+        }
         lock.lock();
         try {
             return state.wish(clock.getAsLong());

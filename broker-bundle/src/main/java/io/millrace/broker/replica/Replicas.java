@@ -11,9 +11,11 @@ import io.millrace.broker.peer.PeerStream;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 
 /** The partitions that this node has together with others: those that it leads, and those that it follows. */
 public final class Replicas implements ReplicaRoles, AutoCloseable {
@@ -76,6 +78,10 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
             return;
         }
         unfollow(id);
+        if (!log.isOnline()) {
+            // Its leader hears nothing of it, and so does without it.
+            return;
+        }
         long highWatermark = highWatermarks.getOrDefault(id, log.startOffset());
         log.follow(highWatermark);
         if (state.hasLeader()) {
@@ -95,6 +101,12 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
             unfollow(id);
             highWatermarks.remove(id);
         }
+    }
+
+    @Override
+    public CompletableFuture<Errors> deleted(PartitionLog log, long offset) {
+        Leadership leadership = leaderships.get(new PartitionId(log.topicId(), log.topicPartition().partition()));
+        return leadership == null ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER) : leadership.deleted(offset);
     }
 
     private PartitionId id(PartitionLog log, TopicImage topic) {

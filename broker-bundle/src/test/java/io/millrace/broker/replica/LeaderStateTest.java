@@ -50,6 +50,23 @@ class LeaderStateTest {
     }
 
     @Test
+    void aDeletionIsDoneWhenAllInSyncHaveDoneIt() {
+        LeaderState leader = leader(inSync(0, 1, 2, 3));
+        leader.awaitDeleted(4, told::add);
+        leader.awaitDeleted(8, told::add);
+        leader.starts(2, 4);
+        leader.starts(3, 3);
+        tell(leader);
+        assertThat(told).isEmpty();
+        leader.follow(inSync(1, 1, 2), 1);
+        tell(leader);
+        assertThat(told).containsExactly(Errors.NONE);
+        leader.end();
+        tell(leader);
+        assertThat(told).containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
     void aProducerIsToldWhenAllInSyncHaveTheRecordOnStableStorage() {
         LeaderState leader = leader(inSync(0, 1, 2, 3));
         leader.appended(11, true, 1);
