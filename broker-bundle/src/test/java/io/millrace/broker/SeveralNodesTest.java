@@ -184,9 +184,10 @@ class SeveralNodesTest {
         try (WireClient client = client(1)) {
             assertThat(create(client, topic("usual", 6, -1)).replicationFactor()).isEqualTo((short) 3);
             assertThat(create(client, topic("two", 1, 2)).replicationFactor()).isEqualTo((short) 2);
-            CreatableTopicResult refused = create(client, topic("four", 1, 4));
+            assertThat(create(client, topic("four", 1, 4)).replicationFactor()).isEqualTo((short) 4);
+            CreatableTopicResult refused = create(client, topic("five", 1, 5));
             assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
-            assertThat(refused.errorMessage()).contains("4").contains("3");
+            assertThat(refused.errorMessage()).contains("5").contains("4");
             CreatableTopic placed = topic("placed", -1, -1);
             placed.assignments().add(new CreatableReplicaAssignment().setPartitionIndex(0).setBrokerIds(List.of(GONE, 2)));
             assertThat(create(client, placed).errorCode()).isZero();

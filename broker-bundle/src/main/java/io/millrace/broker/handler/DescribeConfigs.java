@@ -81,7 +81,7 @@ final class DescribeConfigs implements Handler {
                 if (!name.equals(metadata.self().idString())) {
                     throw Errors.INVALID_REQUEST.exception("Unexpected broker id, expected " + metadata.self().id() + " or an empty string, but received " + name);
                 }
-                int replicas = Replication.factor(image.nodes().live().size());
+                int replicas = Replication.factor(image.nodes().all().size());
                 yield facts.with(ConfigView.withReplicas(ConfigView.ofNode(metadata.settings()), image, replicas), replicas, !image.nodes().isEmpty());
             }
             case BROKER_LOGGER -> {

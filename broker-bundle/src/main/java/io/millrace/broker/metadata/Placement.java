@@ -1,10 +1,12 @@
 package io.millrace.broker.metadata;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
 /** Where the replicas of new partitions go: each to the node that has the fewest of the topic, and of all. The same holds for preferred leaders. */
@@ -28,20 +30,26 @@ public final class Placement {
     }
 
     /**
+     * Nodes that are away get replicas where the others are too few, as with Kafka: a topic that is made during a restart is as safe as any other.
+     *
      * @param wanted replicas of each partition, or {@link Replication#BY_NODES}
      * @return the new partitions in their order, which the image does not have yet
-     * @throws InvalidReplicationFactorException if there are not so many live nodes
+     * @throws InvalidReplicationFactorException if there are not so many nodes, or none is live
      */
     public static List<PartitionState> place(ClusterImage image, int partitions, int wanted) {
+        int all = image.nodes().all().size();
         int live = image.nodes().live().size();
-        int factor = wanted == Replication.BY_NODES ? Replication.factor(live) : wanted;
-        if (factor < 1 || factor > live) {
-            throw new InvalidReplicationFactorException("a replication factor of " + factor + " needs as many nodes; " + live + " are there");
+        int factor = wanted == Replication.BY_NODES ? Replication.factor(all) : wanted;
+        if (factor < 1 || factor > all || live == 0) {
+            throw new InvalidReplicationFactorException("a replication factor of " + factor + " needs as many nodes; the cluster has " + all + ", of which " + live + " are there");
         }
+        List<Integer> away = new ArrayList<>(image.nodes().all().stream().filter(NodeImage::fenced).map(NodeImage::id).toList());
         Placement placement = new Placement(image);
         List<PartitionState> placed = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
-            placed.add(PartitionState.created(placement.next(factor)));
+            List<Integer> there = placement.next(Math.min(factor, live));
+            placed.add(PartitionState.created(Stream.concat(there.stream(), away.stream()).limit(factor).toList(), there));
+            Collections.rotate(away, 1);
         }
         return placed;
     }

@@ -66,6 +66,18 @@ class PlacementTest {
     }
 
     @Test
+    void aNodeThatIsAwayGetsReplicasOnlyWhereTheOthersAreTooFew() {
+        ClusterImage image = nodes(3).with(new MetadataRecord.NodeFenced(1, true));
+        for (int factor : List.of(3, Replication.BY_NODES)) {
+            assertThat(Placement.place(image, 4, factor)).allSatisfy(state -> {
+                assertThat(state.replicas()).containsExactlyInAnyOrder(1, 2, 3).startsWith(state.leader());
+                assertThat(state.isr()).containsExactlyInAnyOrder(2, 3).contains(state.leader());
+            });
+        }
+        assertThat(Placement.place(image, 4, 2)).allSatisfy(state -> assertThat(state.replicas()).containsExactlyInAnyOrder(2, 3));
+    }
+
+    @Test
     void topicsWithoutAFactorFollowTheNumberOfNodes() {
         assertThat(Placement.place(nodes(2), 1, Replication.BY_NODES).getFirst().replicas()).hasSize(1);
         assertThat(Placement.place(nodes(3), 1, Replication.BY_NODES).getFirst().replicas()).hasSize(3);
