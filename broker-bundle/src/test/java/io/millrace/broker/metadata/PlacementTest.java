@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.junit.jupiter.api.Test;
 
 class PlacementTest {
+
+    private static final int TOPICS = 5;
 
     private static ClusterImage nodes(int count) {
         List<MetadataRecord> records = new ArrayList<>();
@@ -31,7 +35,7 @@ class PlacementTest {
         for (int run = 0; run < 50; run++) {
             int count = 1 + random.nextInt(7);
             ClusterImage image = nodes(count);
-            for (int topic = 0; topic < 5; topic++) {
+            for (int topic = 0; topic < TOPICS; topic++) {
                 int factor = 1 + random.nextInt(count);
                 List<PartitionState> placed = Placement.place(image, 1 + random.nextInt(20), factor);
                 List<MetadataRecord> records = new ArrayList<>(List.of(new MetadataRecord.TopicCreated(new Uuid(2, topic), "topic-" + topic, placed.size(), 0, Map.of())));
@@ -39,6 +43,8 @@ class PlacementTest {
                     assertThat(new HashSet<>(placed.get(partition).replicas())).as("seed %d", seed).hasSize(factor);
                     records.add(new MetadataRecord.PartitionSet(new Uuid(2, topic), partition, placed.get(partition)));
                 }
+                assertThat(spread(placed.stream().collect(Collectors.toMap(PartitionState::leader, _ -> 1, Integer::sum)), count)).as("leaders of one topic, seed %d", seed)
+                        .isLessThanOrEqualTo(1);
                 image = image.with(records);
             }
             Map<Integer, Integer> replicas = new HashMap<>();
@@ -50,12 +56,14 @@ class PlacementTest {
                     preferred.merge(state.replicas().getFirst(), 1, Integer::sum);
                 }
             }
-            for (Map<Integer, Integer> load : List.of(replicas, preferred)) {
-                int most = load.values().stream().max(Integer::compare).orElseThrow();
-                int least = load.size() < count ? 0 : load.values().stream().min(Integer::compare).orElseThrow();
-                assertThat(most - least).as("seed %d: %s", seed, load).isLessThanOrEqualTo(2);
-            }
+            assertThat(spread(preferred, count)).as("seed %d: %s", seed, preferred).isLessThanOrEqualTo(1);
+            // Leaders are placed first, whatever else a node has: so each topic may leave a node one replica ahead.
+            assertThat(spread(replicas, count)).as("seed %d: %s", seed, replicas).isLessThanOrEqualTo(TOPICS);
         }
+    }
+
+    private static int spread(Map<Integer, Integer> load, int nodes) {
+        return Collections.max(load.values()) - (load.size() < nodes ? 0 : Collections.min(load.values()));
     }
 
     @Test
