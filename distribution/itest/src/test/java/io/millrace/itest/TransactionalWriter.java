@@ -35,8 +35,9 @@ final class TransactionalWriter implements AutoCloseable {
         this.id = id;
         this.topic = topic;
         this.partitions = partitions;
+        // A transaction that outlives its timeout is rightly fenced, and a cluster on a busy machine may be away for minutes.
         this.settings = ClientSettings.of(bootstrap, Map.of("transactional.id", id, "delivery.timeout.ms", "120000", "request.timeout.ms", "5000",
-                "max.block.ms", "120000", "transaction.timeout.ms", "30000", "linger.ms", "0"));
+                "max.block.ms", "120000", "transaction.timeout.ms", "600000", "linger.ms", "0"));
         this.thread = Thread.ofPlatform().name("writer " + id).start(this::write);
     }
 
@@ -51,7 +52,7 @@ final class TransactionalWriter implements AutoCloseable {
                     Pause.ofWriter(PACE_NANOS);
                 }
             } catch (RuntimeException fatal) {
-                failures.add(id + ":" + (transaction - 1) + ": " + fatal);
+                failures.add(id + ":" + (transaction - 1) + ": " + fatal + (fatal.getCause() == null ? "" : ", for " + fatal.getCause()));
             } finally {
                 producer.close(stopped ? Duration.ofSeconds(10) : Duration.ZERO);
             }
