@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -100,6 +102,8 @@ final class SharedCluster implements Cluster, AutoCloseable {
             });
         } catch (RuntimeException later) {
             LOG.warn("duties of nodes that are gone are not given to others yet: {}", later.getMessage());
+            // Nothing else may change for long.
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::changed);
         }
     }
 

@@ -4,6 +4,7 @@ import io.millrace.broker.control.LeaseTimes;
 import io.millrace.broker.control.OwnLease;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,25 +26,38 @@ final class Lease implements AutoCloseable {
     private final Heart heart;
     private final LeaseTimes times;
     private final Runnable changed;
+    private final LongSupplier clock;
     /** Of the thread that keeps it. */
     private boolean told;
     private volatile OwnLease own = OwnLease.NONE;
+    /** Somebody was told no. A lease may end and be there again within one heartbeat that waits for a new controller, and he would not hear of that. */
+    private volatile boolean denied;
     private volatile boolean closed;
 
     /** @param changed run when this node has a lease, or has none any more */
     Lease(Heart heart, LeaseTimes times, Runnable changed) {
+        this(heart, times, changed, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
+
+    /** @param clock in milliseconds from any beginning */
+    Lease(Heart heart, LeaseTimes times, Runnable changed, LongSupplier clock) {
         this.heart = heart;
         this.changed = changed;
         this.times = times;
+        this.clock = clock;
     }
 
-    private static long now() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    private long now() {
+        return clock.getAsLong();
     }
 
     /** Whether this node may lead. To be asked again after whatever may have taken time. */
     boolean isValid() {
-        return own.isValid(now());
+        if (own.isValid(now())) {
+            return true;
+        }
+        denied = true;
+        return false;
     }
 
     /** This node is the only one: nobody could take its place before it has heard of others. */
@@ -63,10 +77,16 @@ final class Lease implements AutoCloseable {
         });
     }
 
-    private boolean renew() throws InterruptedException {
+    /** One heartbeat. @return whether it gave a lease */
+    boolean renew() throws InterruptedException {
         boolean renewed = ask();
-        if (isValid() != told) {
-            told = !told;
+        boolean valid = own.isValid(now());
+        boolean isBack = valid && denied;
+        if (isBack) {
+            denied = false;
+        }
+        if (valid != told || isBack) {
+            told = valid;
             LOG.info("this node has {}", told ? "a lease" : "no lease: it leads nothing until the others hear of it");
             changed.run();
         }
