@@ -163,7 +163,8 @@ final class Feed {
     /** Blocks until there is something new and the message before is taken in. @return null at the end */
     private synchronized Map<PartitionId, Cursor> next() throws InterruptedException {
         while (!ended && (taken < sent || !isAnyWaiting())) {
-            wait(untold.isEmpty() ? 0 : TELLING_MILLIS);
+            // A wait with a time costs a timer. While a message is under way, its report ends the wait.
+            wait(untold.isEmpty() || taken < sent ? 0 : TELLING_MILLIS);
         }
         if (ended) {
             return null;
