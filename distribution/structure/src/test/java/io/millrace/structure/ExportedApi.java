@@ -5,40 +5,23 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.jar.JarFile;
 
 /** What programs outside can have been compiled against: a line for each class, method and field of the exported packages. */
 final class ExportedApi {
 
-    /** Beside {@code io.millrace.api} with all below it. */
-    private static final Set<String> PACKAGES = Set.of("io.millrace.streams", "io.millrace.streams.test", "io.millrace.kernel.guard");
-
     /** Shipped, and made as others make theirs. */
     private static final String SAMPLE = "io.millrace.orderstats";
 
-    private ExportedApi() {
+    private final Set<String> packages;
+
+    ExportedApi(Set<String> packages) {
+        this.packages = Set.copyOf(packages);
     }
 
-    /** Writes the lines of the bundles given, for the next release to be held against: FILE BUNDLE... */
-    public static void main(String[] arguments) throws IOException {
-        List<JarFile> bundles = new ArrayList<>();
-        for (String bundle : Arrays.asList(arguments).subList(1, arguments.length)) {
-            bundles.add(new JarFile(bundle));
-        }
-        Files.write(Path.of(arguments[0]), lines(new ClassFileImporter().importJars(bundles)));
-    }
-
-    static SortedSet<String> lines(JavaClasses classes) {
+    SortedSet<String> lines(JavaClasses classes) {
         SortedSet<String> lines = new TreeSet<>();
         for (JavaClass type : classes) {
             if (isExported(type)) {
@@ -51,10 +34,10 @@ final class ExportedApi {
         return lines;
     }
 
-    private static boolean isExported(JavaClass type) {
-        String name = type.getPackageName();
-        boolean visible = type.getModifiers().contains(JavaModifier.PUBLIC) && type.getEnclosingClass().map(ExportedApi::isExported).orElse(true);
-        return visible && (name.startsWith("io.millrace.api") || PACKAGES.contains(name));
+    private boolean isExported(JavaClass type) {
+        boolean visible = type.getModifiers().contains(JavaModifier.PUBLIC)
+                && type.getEnclosingClass().map(this::isExported).orElse(true);
+        return visible && packages.contains(type.getPackageName());
     }
 
     private static boolean isForOthers(JavaMember member) {
