@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A data folder that the first release with a stored format left when it was stopped: {@code data/format-1.tar.gz}, all but the framework's own cache.
- * Every later release opens it whole and goes on with it.
+ * Every release opens the data that earlier ones wrote, and continues with it. {@code data/format-1.tar.gz} is the data
+ * directory of a stopped single node of the first release with a stored format, without the framework's cache.
+ * {@code data/format-2.tar.gz} is a secured three-node cluster of release 45acb7fa; {@link SecondFormat} says what it
+ * holds and how it was made.
  */
 @Timeout(180)
 class DataFormatIT {
@@ -33,8 +35,7 @@ class DataFormatIT {
     @Test
     void aNodeGoesOnWithTheDataOfTheFirstFormat() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));
-        Path archive = Path.of(DataFormatIT.class.getResource("/data/format-1.tar.gz").toURI());
-        assertThat(Result.of(Duration.ofSeconds(30), List.of("tar", "-xzf", archive.toString(), "-C", data.toString()), Map.of()).exitCode()).isZero();
+        unpack("format-1.tar.gz", data);
         try (Millrace node = Millrace.start(data)) {
             assertThat(node.awaitPlugin("visits")).isEqualTo("1.0.0");
             assertThat(node.awaitPlugin("counting")).isEqualTo("1.0.1");
@@ -43,6 +44,23 @@ class DataFormatIT {
             theJobGoesOnWithItsState(node);
             assertThat(node.get("/status").path("state").asText()).isEqualTo("OK");
         }
+    }
+
+    @Test
+    void aSecuredClusterContinuesWithTheDataOfTheSecondFormat() throws Exception {
+        unpack("format-2.tar.gz", folder);
+        try (LoopbackLease lease = LoopbackLease.acquire();
+                ArchivedCluster cluster = new ArchivedCluster(folder, lease.address())) {
+            cluster.start();
+            new SecondFormat(cluster).verify();
+        }
+    }
+
+    private static void unpack(String name, Path target) throws Exception {
+        Path archive = Path.of(DataFormatIT.class.getResource("/data/" + name).toURI());
+        List<String> command = List.of("tar", "-xzf", archive.toString(), "-C", target.toString());
+        Result result = Result.of(Duration.ofSeconds(30), command, Map.of());
+        assertThat(result.exitCode()).as(result.output()).isZero();
     }
 
     private static void topicsAndGroupsAreThere(String bootstrap) throws Exception {

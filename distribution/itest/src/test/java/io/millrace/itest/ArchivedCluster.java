@@ -1,0 +1,165 @@
+package io.millrace.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * Runs the secured three-node cluster of an unpacked archive: {@code etc} and {@code node-1} to {@code node-3}.
+ *
+ * <p>Nodes store each other's addresses, so their ports are fixed. The stored host is {@value #HOST}, which a hosts
+ * file maps to a {@link LoopbackLease leased address} for the nodes; clients are given that address itself.
+ * Certificates are created for each run, so the archive contains no private key and nothing that expires.
+ */
+final class ArchivedCluster implements AutoCloseable {
+
+    static final List<Integer> NODES = List.of(1, 2, 3);
+
+    private static final String HOST = "cluster.test";
+    /** Node N listens on each of these plus N. They are below the ranges of FreePort and of outgoing connections. */
+    private static final int KAFKA_PORT = 14_310;
+    private static final int HTTP_PORT = 14_320;
+    private static final int PEER_PORT = 14_330;
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Path directory;
+    private final String address;
+    private final HttpClient http;
+    private final Map<Integer, Process> processes = new TreeMap<>();
+
+    /** Creates the certificates and the hosts file, and starts nothing. */
+    ArchivedCluster(Path directory, String address) throws IOException, InterruptedException, GeneralSecurityException {
+        this.directory = directory;
+        this.address = address;
+        Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n" + address + " " + HOST + "\n");
+        createCertificates();
+        http = HttpClient.newBuilder().sslContext(trustingTheAuthority()).build();
+    }
+
+    /** In a scratch directory, because {@code millrace secure} also writes settings and a new administrator. */
+    private void createCertificates() throws IOException, InterruptedException {
+        Path scratch = Files.createDirectory(directory.resolve("scratch"));
+        Result result = Millrace.commandWith(environment(), LIMIT, "secure", "--etc", scratch.toString(),
+                "--data", scratch.toString(), "--host", HOST, "--host", address);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        Files.move(scratch.resolve("tls"), directory.resolve("etc/tls"));
+    }
+
+    private Map<String, String> environment() {
+        String options = System.getenv().getOrDefault("MILLRACE_OPTS", "");
+        // The nodes run for seconds, too briefly for the optimizing compiler to pay off.
+        return Map.of("XDG_STATE_HOME", directory.resolve("state").toString(), "MILLRACE_OPTS",
+                options + " -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + directory.resolve("hosts"));
+    }
+
+    private Path authority() {
+        return directory.resolve("etc/tls/ca.crt");
+    }
+
+    private SSLContext trustingTheAuthority() throws IOException, GeneralSecurityException {
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null, null);
+        try (InputStream pem = Files.newInputStream(authority())) {
+            trusted.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+
+    /** Starts all nodes, and returns when each has registered its new client address and answers REST requests. */
+    void start() throws Exception {
+        for (int node : NODES) {
+            List<String> command = new ArrayList<>(List.of(Millrace.home().resolve("bin/millrace").toString(), "start",
+                    "--data", directory.resolve("node-" + node).toString(),
+                    "--etc", directory.resolve("etc").toString()));
+            command.addAll(List.of("--listen", bootstrap(node), "--http", address + ":" + (HTTP_PORT + node),
+                    "--set", "cluster.listen=" + HOST + ":" + (PEER_PORT + node)));
+            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+            builder.environment().putAll(environment());
+            processes.put(node, builder.redirectOutput(output(node).toFile()).start());
+        }
+        for (int node : NODES) {
+            await("node " + node + " to be ready", () -> Files.readString(output(node)).contains("Millrace ready"));
+        }
+    }
+
+    private Path output(int node) {
+        return directory.resolve("node-" + node + ".out");
+    }
+
+    private String bootstrap(int node) {
+        return address + ":" + (KAFKA_PORT + node);
+    }
+
+    private static String password(String user) {
+        return user + "-test-only";
+    }
+
+    /** Settings of a Kafka client that logs in as the user. */
+    Map<String, Object> client(String user) {
+        return ClientSettings.of(String.join(",", NODES.stream().map(this::bootstrap).toList()), Map.of(
+                "security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512",
+                "sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required username=\""
+                        + user + "\" password=\"" + password(user) + "\";",
+                "ssl.truststore.type", "PEM", "ssl.truststore.location", authority().toString()));
+    }
+
+    /** The administrator's GET request to one node; a missing node unless the status is 200. */
+    JsonNode get(int node, String path) throws IOException, InterruptedException {
+        byte[] login = ("admin:" + password("admin")).getBytes(StandardCharsets.UTF_8);
+        HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + address + ":" + (HTTP_PORT + node) + path))
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login)).timeout(LIMIT).build();
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        return response.statusCode() == 200 ? JSON.readTree(response.body()) : MissingNode.getInstance();
+    }
+
+    /** Fails with the nodes' output if one of them exits, or if the condition does not come true. */
+    void await(String what, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        while (!condition.call()) {
+            if (System.nanoTime() > deadline || !processes.values().stream().allMatch(Process::isAlive)) {
+                StringBuilder message = new StringBuilder("gave up waiting for " + what);
+                for (int node : processes.keySet()) {
+                    message.append("\nnode ").append(node).append(":\n").append(Files.readString(output(node)));
+                }
+                throw new AssertionError(message);
+            }
+            Pause.aMoment();
+        }
+    }
+
+    /** Kills the nodes: their data is not used again, and an orderly stop would hand over leadership first. */
+    @Override
+    public void close() {
+        processes.values().forEach(Process::destroyForcibly);
+        processes.values().forEach(process -> process.onExit().join());
+        http.shutdownNow();
+    }
+}
