@@ -115,6 +115,10 @@ final class Connection {
     }
 
     void start() {
+        if (entry != null) {
+            // On the acceptor's thread: readers start in any order, and the oldest connection is the one to evict.
+            entering.begun(this);
+        }
         expectThread();
         start(Thread.ofVirtual(), "reader " + peer, this::enter);
     }
@@ -126,7 +130,6 @@ final class Connection {
             return;
         }
         enteringSince = System.nanoTime() | 1;
-        entering.begun(this);
         try {
             caller = entrance.callers().caller(entry.principal(login), client);
             frames.limit(maxRequestBytes);
