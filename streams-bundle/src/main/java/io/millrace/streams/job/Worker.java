@@ -42,6 +42,7 @@ final class Worker {
     /** Who has nothing to commit hears only by trying that another node does its tasks. */
     private static final long LEAVING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private final String job;
     private final Transactions transactions;
     private final List<Task> tasks;
     private final LocalLogs logs;
@@ -61,7 +62,9 @@ final class Worker {
      * @param ready   with the positions of all inputs
      * @param settled of an input topic, see {@link InputPartition#start}
      */
-    Worker(Transactions transactions, List<Task> tasks, LocalLogs logs, JobStart.Ready ready, Predicate<String> settled, long commitMillis, JobCounters counters) {
+    Worker(String job, Transactions transactions, List<Task> tasks, LocalLogs logs, JobStart.Ready ready, Predicate<String> settled, long commitMillis,
+            JobCounters counters) {
+        this.job = job;
         this.transactions = transactions;
         this.tasks = tasks;
         this.logs = logs;
@@ -241,6 +244,11 @@ final class Worker {
             late += task.late();
             dropped += task.dropped();
             entries += task.stateEntries();
+        }
+        // At the first one and whenever their number has doubled, so that a flood does not fill the log.
+        if (Long.highestOneBit(late) > progress.late()) {
+            LOG.warn("job {} has dropped {} late records, so results of their windows are incomplete; raise the grace period above the age of "
+                    + "the oldest record in a snapshot or backlog", job, late);
         }
         long lag = feeders.stream().mapToLong(Feeder::lag).sum();
         counters.processed(processed - progress.processed(), late - progress.late(), dropped - progress.dropped());

@@ -80,7 +80,7 @@ final class Workers implements AutoCloseable {
             }
             List<Worker> made = new ArrayList<>();
             for (int i = 0; i < pace.threads(); i++) {
-                made.add(new Worker(transactions.get(i), shares.get(i), start.logs(), ready,
+                made.add(new Worker(start.job(), transactions.get(i), shares.get(i), start.logs(), ready,
                         topic -> settled(topic, writers), pace.commitMillis(), counters));
             }
             return new Workers(made, count, ready, shared);
