@@ -61,7 +61,7 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--postgres", paramLabel = "URL", description = "Use this server instead of the embedded one, with an empty database: postgresql://user:password@host:port/db")
     private String postgres;
 
-    @Option(names = "--data", paramLabel = "DIR", defaultValue = "demo-data", description = "Where everything is kept (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--data", paramLabel = "DIR", defaultValue = "demo-data", description = "Where everything is kept (default: ${DEFAULT-VALUE}); other --nodes, --kafka or --postgres get a subdirectory.")
     private Path data;
 
     @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "localhost:9092", description = "Kafka protocol (default: ${DEFAULT-VALUE}).")
@@ -136,9 +136,7 @@ public final class Demo implements Callable<Integer> {
     }
 
     private int play() throws Exception {
-        Files.createDirectories(data);
-        ShopDatabase database = startDatabase();
-        database.prepare();
+        ShopDatabase database = prepareDatabase();
         Path etc = writeConfiguration(database);
         if (nodeCount > 1) {
             nodes = new SeveralNodes(home(), data, etc, listen, http, out);
@@ -147,7 +145,10 @@ public final class Demo implements Callable<Integer> {
             startPlatform(etc);
         }
         writer = new OrderWriter(database, rate, new SplittableRandom());
-        writer.start();
+        boolean backlog = !Reconciliation.of(database, WINDOW_SECONDS).exact();
+        if (!backlog) {
+            writer.start();
+        }
         if (platform != null) {
             platform.awaitStarted();
         }
@@ -157,6 +158,15 @@ public final class Demo implements Callable<Integer> {
                 for (String connector : CONNECTORS) {
                     rest.provideConnector(etc.resolve("connectors").resolve(connector + ".json"));
                 }
+            }
+            if (backlog) {
+                // A new order would advance stream time past the grace period of the old ones, which are then dropped.
+                out.println("counting the orders that the last run left behind");
+                if (!awaitExact(database).exact()) {
+                    throw new IOException("the orders of the last run are not counted after " + DRAIN_SECONDS + " s; see the logs in " + data
+                            + ", or delete that directory to start over");
+                }
+                writer.start();
             }
             boolean screen = seconds == 0 && System.console() != null && System.console().isTerminal();
             LiveView view = new LiveView(out, screen, database, writer, rest);
@@ -177,11 +187,23 @@ public final class Demo implements Callable<Integer> {
         return nodes != null ? nodes.url() : "http://" + platform.http();
     }
 
-    private ShopDatabase startDatabase() throws IOException, InterruptedException {
-        if (postgres != null) {
-            users = ShopDatabase.at(postgres);
-            return users;
+    /** Also moves {@code data} to the directory of this setup. */
+    private ShopDatabase prepareDatabase() throws IOException, InterruptedException, SQLException {
+        users = postgres == null ? null : ShopDatabase.at(postgres);
+        SetupDirectory directory = SetupDirectory.open(data, nodeCount, kafka, users == null ? null : users.url());
+        data = directory.path();
+        ShopDatabase database = users == null ? startDatabase() : users;
+        database.prepare();
+        if (users != null && !directory.belongsTo(database.tablesId())) {
+            // Also the tables that a killed run of another setup left.
+            database.clear(CAPTURE);
+            database.prepare();
+            directory.resetFor(database.tablesId());
         }
+        return database;
+    }
+
+    private ShopDatabase startDatabase() throws IOException, InterruptedException {
         long start = System.nanoTime();
         out.println("starting PostgreSQL in " + data.resolve("postgres"));
         server = EmbeddedPostgres.start(data.resolve("postgres"));
@@ -242,15 +264,22 @@ public final class Demo implements Callable<Integer> {
         Files.deleteIfExists(rebuilt);
     }
 
+    /** @return an exact result that has settled, or the last one that differed */
+    private static Reconciliation awaitExact(ShopDatabase database) throws SQLException, InterruptedException {
+        int settled = 0;
+        for (int second = 1; ; second++) {
+            TimeUnit.SECONDS.sleep(1);
+            Reconciliation now = Reconciliation.of(database, WINDOW_SECONDS);
+            settled = now.exact() ? settled + 1 : 0;
+            if (settled == SETTLED || (settled == 0 && second >= DRAIN_SECONDS)) {
+                return now;
+            }
+        }
+    }
+
     private boolean reconcile(ShopDatabase database) throws SQLException, InterruptedException {
         out.println("draining");
-        Reconciliation now = Reconciliation.of(database, WINDOW_SECONDS);
-        int settled = 0;
-        for (int second = 0; second < DRAIN_SECONDS && settled < SETTLED; second++) {
-            TimeUnit.SECONDS.sleep(1);
-            now = Reconciliation.of(database, WINDOW_SECONDS);
-            settled = now.exact() ? settled + 1 : 0;
-        }
+        Reconciliation now = awaitExact(database);
         if (nodes != null && nodes.kills() > 0) {
             out.println(nodes.kills() + " times a node was killed while orders flowed");
         }
@@ -259,7 +288,7 @@ public final class Demo implements Callable<Integer> {
         }
         out.printf(Locale.ROOT, "orders:       %,d worth %,d cents%norder_stats:  %,d worth %,d cents, in %,d windows%n",
                 now.orders(), now.amountCents(), now.countedOrders(), now.countedCents(), now.windows());
-        if (settled == SETTLED) {
+        if (now.exact()) {
             out.println("reconciled exactly");
             return true;
         }

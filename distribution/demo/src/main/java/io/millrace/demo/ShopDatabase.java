@@ -151,6 +151,13 @@ record ShopDatabase(String url, String user, String password) {
         }
     }
 
+    /** Changes when the tables are dropped and created again. */
+    String tablesId() throws SQLException {
+        try (Connection connection = connect(); Statement statement = connection.createStatement()) {
+            return rows(statement, "SELECT 'orders'::regclass::oid").getFirst();
+        }
+    }
+
     private static List<String> rows(Statement statement, String query) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (ResultSet row = statement.executeQuery(query)) {

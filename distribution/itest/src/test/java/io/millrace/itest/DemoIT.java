@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,9 +58,40 @@ class DemoIT {
 
     @Test
     void ordersAreCountedExactlyOnceWhileNodesOfAClusterAreKilled() throws InterruptedException {
-        try (Millrace demo = Millrace.fork(folder.resolve("data"), "demo", "--nodes", "3", "--kill", "--seconds", "25")) {
+        assertThat(reconciled("--nodes", "3", "--kill", "--seconds", "25")).contains("killed node 1");
+    }
+
+    @Test
+    void aClusterReconcilesHoursAfterOneNodeRanInTheSameDirectory() throws Exception {
+        reconciled("--seconds", "2", "--rate", "1000");
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("data/postgres"));
+                Connection connection = DriverManager.getConnection(postgres.url() + "?user=postgres"); Statement statement = connection.createStatement()) {
+            assertThat(statement.executeUpdate("UPDATE orders SET placed_at = placed_at - interval '3 hours'")).isPositive();
+            statement.execute("UPDATE order_stats SET window_start = window_start - interval '3 hours', window_end = window_end - interval '3 hours'");
+        }
+        reconciled("--nodes", "2", "--seconds", "2");
+    }
+
+    @Test
+    void aBacklogOlderThanTheGracePeriodIsCountedBeforeNewOrdersAreWritten() throws Exception {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"));
+                Connection connection = DriverManager.getConnection(postgres.url() + "?user=postgres"); Statement statement = connection.createStatement()) {
+            statement.execute("""
+                    CREATE TABLE customers (id bigint PRIMARY KEY, name text NOT NULL, city text NOT NULL);
+                    CREATE TABLE orders (id bigint PRIMARY KEY, customer_id bigint, amount_cents bigint, status text, placed_at timestamptz);
+                    INSERT INTO customers VALUES (1, 'one', 'Cork');
+                    INSERT INTO orders SELECT id, 1, 100, 'placed', now() - interval '3 hours' FROM generate_series(1, 3000) id""");
+            String url = postgres.url().replace("jdbc:postgresql://", "postgresql://postgres@");
+            assertThat(reconciled("--seconds", "1", "--postgres", url)).contains("counting the orders that the last run left behind");
+        }
+    }
+
+    /** @return the demo's output */
+    private String reconciled(String... options) throws InterruptedException {
+        try (Millrace demo = Millrace.fork(folder.resolve("data"), Stream.concat(Stream.of("demo"), Stream.of(options)).toArray(String[]::new))) {
             assertThat(demo.exitCode(LIMIT)).as(demo.output()).isZero();
-            assertThat(demo.output()).contains("reconciled exactly").contains("killed node 1");
+            assertThat(demo.output()).contains("reconciled exactly");
+            return demo.output();
         }
     }
 
