@@ -31,6 +31,11 @@
     <!-- The modules before the one that has it; distribution/itest refuses a name that it does not have. -->
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <test.jvm>-XX:-UsePerfData</test.jvm>
+    <!-- The gate: whatever is in no named suite. -->
+    <test.suite/>
+    <test.tags>!faults &amp; !compat &amp; !timing &amp; !search</test.tags>
+    <integration.tags>${test.tags}</integration.tags>
+    <test.options/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
@@ -140,26 +145,8 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <proc>none</proc>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            </annotationProcessorPaths>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-this-escape,-options,-exports</arg>
-              <!-- Error Prone reads the trees of javac, which runs in a process of its own where another Java runs Maven; .mvn/jvm.config is for the other case. -->
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/(?:${lint.older}) ${lint.checks}</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -168,14 +155,24 @@
           <configuration>
             <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm}</argLine>
+            <argLine>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm} ${test.options}</argLine>
+            <groups>${test.tags}</groups>
+            <systemPropertyVariables>
+              <millrace.root>${maven.multiModuleProjectDirectory}</millrace.root>
+              <millrace.suite>${test.suite}</millrace.suite>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm}</argLine>
+            <argLine>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm} ${test.options}</argLine>
+            <groups>${integration.tags}</groups>
+            <systemPropertyVariables>
+              <millrace.root>${maven.multiModuleProjectDirectory}</millrace.root>
+              <millrace.suite>${test.suite}</millrace.suite>
+            </systemPropertyVariables>
           </configuration>
           <executions>
             <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
@@ -204,47 +201,158 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Files that were there before the linter are not held against it. -->
-            <id>lint</id>
-            <phase>initialize</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <exportAntProperties>true</exportAntProperties>
-              <target>
-                <loadfile property="lint.older" srcFile="${maven.multiModuleProjectDirectory}/.mvn/lint/older-files.txt">
-                  <filterchain><prefixlines prefix="|"/><striplinebreaks/><tokenfilter><replaceregex pattern="^\|" replace=""/></tokenfilter></filterchain>
-                </loadfile>
-                <loadfile property="lint.checks" srcFile="${maven.multiModuleProjectDirectory}/.mvn/lint/checks.txt">
-                  <filterchain><prefixlines prefix="-Xep:"/><suffixlines suffix=":ERROR "/><striplinebreaks/></filterchain>
-                </loadfile>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Finds a JDK 25 or later by itself, whatever java runs Maven. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
   <profiles>
+    <!-- Maven runs on an older Java, which mvnw avoids: find a JDK 25 to compile and test with. -->
+    <profile>
+      <id>toolchain</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.2.0</version>
+            <executions>
+              <execution>
+                <goals><goal>select-jdk-toolchain</goal></goals>
+                <configuration><version>[25,)</version></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>lint</id>
+      <activation><property><name>!skipLint</name></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                </annotationProcessorPaths>
+                <compilerArgs combine.children="append">
+                  <!-- Error Prone reads the trees of javac, which runs in a process of its own where another Java runs Maven; .mvn/jvm.config is for the other case. -->
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/(?:${lint.older}) ${lint.checks}</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Files that were there before the linter are not held against it. -->
+                <id>lint</id>
+                <phase>initialize</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <loadfile property="lint.older" srcFile="${maven.multiModuleProjectDirectory}/.mvn/lint/older-files.txt">
+                      <filterchain><prefixlines prefix="|"/><striplinebreaks/><tokenfilter><replaceregex pattern="^\|" replace=""/></tokenfilter></filterchain>
+                    </loadfile>
+                    <loadfile property="lint.checks" srcFile="${maven.multiModuleProjectDirectory}/.mvn/lint/checks.txt">
+                      <filterchain><prefixlines prefix="-Xep:"/><suffixlines suffix=":ERROR "/><striplinebreaks/></filterchain>
+                    </loadfile>
+                    <!-- Classes of a build without the linter would count as up to date. -->
+                    <delete quiet="true">
+                      <fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class" erroronmissingdir="false">
+                        <depend targetdir="${project.build.directory}"><mapper type="merge" to="linted"/></depend>
+                      </fileset>
+                    </delete>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
+                <id>linted</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>run</goal></goals>
+                <configuration><target><touch file="${project.build.directory}/linted"/></target></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- What ./millrace builds with, together with -DskipLint: no tests, no archive, no recorded start. -->
+    <profile>
+      <id>quick</id>
+      <activation><property><name>quick</name></property></activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+      </properties>
+    </profile>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <file><exists>${basedir}/src/test/java</exists></file>
+        <property><name>!quick</name></property>
+      </activation>
+      <dependencies>
+        <dependency><groupId>io.millrace</groupId><artifactId>millrace-test-support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
     <!-- Most tests and their nodes live for seconds, and end before the second compiler has paid. Who runs one test by name may measure: it has the JVM of users. -->
     <profile>
       <id>whole-build</id>
       <activation><property><name>!it.test</name></property></activation>
       <properties><test.jvm>-XX:-UsePerfData -XX:TieredStopAtLevel=1</test.jvm></properties>
+    </profile>
+    <!-- The named suites; CONTRIBUTING.md describes them. -->
+    <profile>
+      <id>faults</id>
+      <properties><test.suite>faults</test.suite><test.tags>faults</test.tags></properties>
+    </profile>
+    <profile>
+      <id>compat</id>
+      <properties><test.suite>compat</test.suite><test.tags>compat</test.tags></properties>
+    </profile>
+    <profile>
+      <id>timing</id>
+      <properties>
+        <test.suite>timing</test.suite>
+        <test.tags>timing</test.tags>
+        <test.jvm>-XX:-UsePerfData</test.jvm>
+        <test.options>-Djunit.jupiter.execution.parallel.enabled=false -Dmillrace.throughput.rounds=1</test.options>
+      </properties>
+    </profile>
+    <profile>
+      <id>search</id>
+      <properties>
+        <test.suite>search</test.suite>
+        <test.tags>search | (seeded &amp; !faults &amp; !compat &amp; !timing)</test.tags>
+        <test.options>-Dseeds.factor=10 -Dmillrace.fuzz.seconds=15</test.options>
+      </properties>
+    </profile>
+    <!-- A test that is asked for by name runs, whatever suite it belongs to. -->
+    <profile>
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><test.tags>any() | none()</test.tags></properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><integration.tags>any() | none()</integration.tags></properties>
     </profile>
     <!-- JMH beside what it measures, in src/jmh/java of a module. -->
     <profile>

@@ -7,6 +7,7 @@
   <packaging>pom</packaging>
   <name>Millrace platform core</name>
   <modules>
+    <module>test-support</module>
     <module>api</module>
     <module>kafka-api</module>
     <module>kernel</module>

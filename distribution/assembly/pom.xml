@@ -33,6 +33,26 @@
   <build>
     <plugins>
       <plugin>
+        <!-- After an update of a library, the jar of its old version would stay beside the new one. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stale-jars</id>
+            <phase>initialize</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${folder}</directory>
+                  <includes><include>lib/**/*.jar</include><include>system/**/*.jar</include><include>demo/lib/*.jar</include></includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
@@ -326,14 +346,16 @@
             <phase>package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <target>
+              <target xmlns:unless="ant:unless">
                 <chmod perm="755"><fileset dir="${folder}" includes="millrace,bin/millrace"/></chmod>
                 <copy file="${project.build.directory}/dev/pom.xml" overwrite="true"
                       tofile="${folder}/dev/io/millrace/millrace-plugin-testkit/${project.version}/millrace-plugin-testkit-${project.version}.pom"/>
                 <!-- Maven warns at length of files that it cannot check. -->
                 <checksum algorithm="SHA-1" fileext=".sha1" forceoverwrite="yes"><fileset dir="${folder}/dev" includes="**/*.jar,**/*.pom"/></checksum>
+                <!-- A recording fits only the jars that it was made with. -->
+                <delete dir="${folder}/cache"/>
                 <!-- Without a recording the first start makes one, so a Java that does not come to an end with it must not hold the build. -->
-                <exec executable="${folder}/bin/millrace" failonerror="false" timeout="300000" output="${project.build.directory}/record-start.log">
+                <exec unless:set="quick" executable="${folder}/bin/millrace" failonerror="false" timeout="300000" output="${project.build.directory}/record-start.log">
                   <arg value="record-start"/>
                 </exec>
               </target>

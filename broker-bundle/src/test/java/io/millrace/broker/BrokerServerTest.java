@@ -10,6 +10,7 @@ import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.LogStoreConfig;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Origin;
+import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -51,6 +52,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -315,6 +317,7 @@ class BrokerServerTest {
     }
 
     @Test
+    @Tag(Suite.TIMING)
     void aWaitingConsumerGetsARecordAsSoonAsItIsThere() throws Exception {
         clients.createTopic("orders", 1, Map.of());
         TopicPartition partition = new TopicPartition("orders", 0);
@@ -331,6 +334,7 @@ class BrokerServerTest {
     }
 
     @Test
+    @Tag(Suite.TIMING)
     void aStopAnswersAFetchThatWaits() throws Exception {
         clients.createTopic("orders", 1, Map.of());
         try (KafkaConsumer<String, String> consumer = clients.consumer("fetch.max.wait.ms", "30000")) {

@@ -2,6 +2,8 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connections whose requests follow each other closely are read by threads of the system, as far as there are enough of these. */
 @Timeout(60)
+@Tag(Suite.SEEDED)
 class BusyConnectionsTest {
 
     /** Nobody else's in these tests. */
@@ -149,7 +153,7 @@ class BusyConnectionsTest {
     void largeRequestsOneAfterTheOtherAreInTheLogAsTheyWereSent(String acks, String codec, String stored) throws Exception {
         TestClients clients = new TestClients(broker);
         clients.createTopic("t", 1, Map.of("compression.type", stored));
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         List<String> sent = new ArrayList<>();
         try (KafkaProducer<String, String> producer = clients.producer("acks", acks, "compression.type", codec, "linger.ms", "0", "batch.size", "0")) {

@@ -3,6 +3,7 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,6 +54,7 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,6 +155,7 @@ class ClientQuotasTest {
     }
 
     @Test
+    @Tag(Suite.TIMING)
     void aProducerIsHeldToItsByteRate() throws Exception {
         double rate = 400 * KILOBYTE;
         set(entity("client-id", "greedy"), "producer_byte_rate", rate);
@@ -233,6 +236,7 @@ class ClientQuotasTest {
     }
 
     @Test
+    @Tag(Suite.TIMING)
     void aThrottledClientIsToldAtOnceAndMutedForThatLong() throws Exception {
         set(entity("client-id", "raw"), "producer_byte_rate", 10.0 * KILOBYTE);
         try (RawClient raw = new RawClient(broker)) {
@@ -263,6 +267,7 @@ class ClientQuotasTest {
     }
 
     @Test
+    @Tag(Suite.TIMING)
     void aBrokerThatStopsDoesNotWaitForTheMuted() throws Exception {
         set(entity("client-id", "raw"), "producer_byte_rate", 1.0);
         try (RawClient raw = new RawClient(broker)) {
@@ -333,6 +338,7 @@ class ClientQuotasTest {
     }
 
     @Test
+    @Tag(Suite.TIMING)
     void anOldClientThatCannotBeRefusedIsThrottled() throws Exception {
         set(entity("client-id", "raw"), "controller_mutation_rate", 2.0);
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(5000);

@@ -7,6 +7,8 @@ import io.millrace.api.health.HealthCheck.State;
 import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogReader.Isolation;
 import io.millrace.api.log.LogSlice;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,12 +32,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What stock clients and the coordinators find in logs that were cleaned. */
 @Timeout(60)
+@Tag(Suite.SEEDED)
 class CompactedTopicsTest {
 
     private static final TopicPartition TABLE = new TopicPartition("table", 0);
@@ -72,7 +76,7 @@ class CompactedTopicsTest {
     @Test
     void everyOffsetOfACleanedTopicIsAPlaceToReadFrom() throws Exception {
         // The log is the same for the same seed, whatever the threads do: each record waits for the one before.
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         clients.createTopic("table", 1, OFTEN_CLEANED);
         Map<String, String> expected = new TreeMap<>();

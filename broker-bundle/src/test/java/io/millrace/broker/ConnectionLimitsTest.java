@@ -3,6 +3,7 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Suite;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -201,6 +203,7 @@ class ConnectionLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"max.connection.creation.rate", "listener.name.plaintext.max.connection.creation.rate"})
+    @Tag(Suite.TIMING)
     void connectionsThatComeTooFastWait(String key) throws Exception {
         // In two windows of a second: twenty in the first second, ten in each further one.
         start(key, "10", "quota.window.num", "2");
@@ -261,6 +264,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
+    @Tag(Suite.TIMING)
     void aNodeStopsThoughConnectionsWait() throws Exception {
         start("max.connections", "1");
         served(ONE);

@@ -2,6 +2,8 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,12 +31,14 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fetch sessions (KIP-227) against the session handler of Kafka's own client. */
 @Timeout(60)
+@Tag(Suite.SEEDED)
 class FetchSessionTest {
 
     @TempDir
@@ -86,7 +90,7 @@ class FetchSessionTest {
     @Test
     void everyRecordIsReadOnceThroughASessionWhateverTheClientAsksForAndLeavesOut() throws Exception {
         start(Map.of());
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         Map<String, Integer> counts = Map.of("a", 4, "b", 3, "c", 1);
         for (var topic : counts.entrySet()) {

@@ -9,6 +9,8 @@ import io.millrace.api.log.LogWriter.Position;
 import io.millrace.api.log.LogWriter.Producer;
 import io.millrace.api.log.LogWriter;
 import io.millrace.api.log.RefusedWriteException;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,12 +44,14 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes, and a writer in the process of the first. */
 @Timeout(180)
+@Tag(Suite.SEEDED)
 class SpreadWriterTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -119,7 +123,7 @@ class SpreadWriterTest {
         start(OPEN);
         BrokerServer third = start(OPEN);
         TestClients clients = new TestClients(first);
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         Random random = new Random(seed);
         AtomicBoolean done = new AtomicBoolean();
         try (Admin admin = clients.admin()) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.List;
 import java.util.Random;
 import org.apache.kafka.common.errors.DelegationTokenDisabledException;
@@ -11,8 +13,10 @@ import org.apache.kafka.common.errors.DelegationTokenExpiredException;
 import org.apache.kafka.common.errors.InvalidPrincipalTypeException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class DelegationTokensTest {
 
     private static final KafkaPrincipal ANN = new KafkaPrincipal("User", "ann");
@@ -30,7 +34,7 @@ class DelegationTokensTest {
     /** Whatever is asked for: a token is good as long as it says, never longer than is allowed, and leaves nothing behind. */
     @Test
     void noTokenOutlivesWhatIsAllowed() {
-        long seed = new Random().nextLong();
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             image = ClusterImage.EMPTY;

@@ -3,6 +3,8 @@ package io.millrace.broker.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fetch.FetchDeadlines.Deadline;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +15,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag(Suite.SEEDED)
 class FetchDeadlinesTest {
 
     private final FetchDeadlines deadlines = new FetchDeadlines();
@@ -67,7 +71,7 @@ class FetchDeadlinesTest {
 
     @Test
     void ofManyNoneIsForgotten() throws InterruptedException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<Thread> threads = new ArrayList<>();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.log.CompactedStore.HandClock;
 import io.millrace.broker.log.InterruptedSwap.Step;
 import io.millrace.broker.log.PartitionProducers.ActiveProducer;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,10 +16,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random logs in files, cleaned again and again while the node crashes between the steps of a swap, against a model that keeps every record. */
+@Tag(Suite.SEEDED)
 class CompactionCrashSimulationTest {
 
     private static final int RUNS = 5;
@@ -28,7 +32,7 @@ class CompactionCrashSimulationTest {
 
     @Test
     void whateverACrashLeavesTheTableIsTheOneThatWasWritten() throws Exception {
-        long first = Long.getLong("seed", System.nanoTime());
+        long first = Seed.get();
         int crashes = 0;
         for (long seed = first; seed < first + RUNS; seed++) {
             try (Run run = new Run(seed, folder.resolve("run-" + seed))) {

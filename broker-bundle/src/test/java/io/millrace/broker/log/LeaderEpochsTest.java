@@ -3,15 +3,19 @@ package io.millrace.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.log.PartitionLog.EpochEnd;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader epoch file against a list that has the epoch of every single offset. */
+@Tag(Suite.SEEDED)
 class LeaderEpochsTest {
 
     @TempDir
@@ -19,7 +23,7 @@ class LeaderEpochsTest {
 
     @Test
     void epochsEndWhereTheFirstRecordOfALaterOneIs() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 40; round++) {
             Path file = folder.resolve("epochs-" + round);

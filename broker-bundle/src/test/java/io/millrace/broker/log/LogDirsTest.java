@@ -9,6 +9,8 @@ import io.millrace.broker.log.LogDirStatus.Replica;
 import io.millrace.broker.log.LogFlush.Reached;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.journal.Journal;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,12 +31,14 @@ import org.apache.kafka.common.errors.LogDirNotFoundException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several log folders: where partitions go, what one failing folder does to the others, and moves between them. */
 @Timeout(60)
+@Tag(Suite.SEEDED)
 class LogDirsTest {
 
     private static final String CLUSTER = "4L6g3nShT-eMCtK--X86sw";
@@ -243,7 +247,7 @@ class LogDirsTest {
 
     @Test
     void aPartitionMovesWhileItIsWrittenReadAndTransactedAndNothingIsLost() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         List<String> written = new ArrayList<>();
         try (LogStore store = open(one, two)) {

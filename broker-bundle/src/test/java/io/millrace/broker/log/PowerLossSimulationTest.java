@@ -3,6 +3,8 @@ package io.millrace.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.log.PartitionLog.Origin;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * while the journal has what it said it has. Whatever was acknowledged as durable is there afterwards, with its producers' state, and nothing else is made up.
  */
 @Timeout(120)
+@Tag(Suite.SEEDED)
 class PowerLossSimulationTest {
 
     private static final int LOGS = 3;
@@ -47,9 +51,7 @@ class PowerLossSimulationTest {
     private int written;
 
     static long[] seeds() {
-        long given = Long.getLong("seed", -1);
-        long first = given >= 0 ? given : System.nanoTime();
-        return given >= 0 ? new long[] {given} : LongStream.range(first, first + Integer.getInteger("seeds", 6)).toArray();
+        return LongStream.range(Seed.get(), Seed.get() + Seed.count(6)).toArray();
     }
 
     @ParameterizedTest(name = "-Dseed={0}")

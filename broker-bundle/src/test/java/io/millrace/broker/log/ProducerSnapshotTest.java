@@ -3,6 +3,8 @@ package io.millrace.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.log.PartitionLog.Origin;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,9 +17,11 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Suite.SEEDED)
 class ProducerSnapshotTest {
 
     private static final TopicPartition PARTITION = LogFixture.PARTITION;
@@ -108,7 +112,7 @@ class ProducerSnapshotTest {
 
     @RepeatedTest(20)
     void aDamagedSnapshotIsNotBelieved() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         ProducerStates states = new ProducerStates(PARTITION);
         for (long id = 1; id < 5; id++) {

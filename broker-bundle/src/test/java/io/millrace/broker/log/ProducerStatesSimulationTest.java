@@ -3,6 +3,8 @@ package io.millrace.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.log.PartitionLog.Origin;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,11 +24,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Idempotence and transactions of one partition against a model that keeps everything ever appended and decides by reading it from the start:
  * repeats, gaps, fenced and new epochs, sequences that wrap, expiry, markers, and snapshots in between.
  */
+@Tag(Suite.SEEDED)
 class ProducerStatesSimulationTest {
 
     private static final int STEPS = 400;
@@ -53,7 +57,7 @@ class ProducerStatesSimulationTest {
 
     @RepeatedTest(40)
     void producersAreAsAReadingOfTheWholeLogSays() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         List<String> trace = new ArrayList<>();
         for (int step = 0; step < STEPS; step++) {

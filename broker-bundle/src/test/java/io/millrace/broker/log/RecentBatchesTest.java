@@ -2,6 +2,8 @@ package io.millrace.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -10,8 +12,10 @@ import org.apache.kafka.common.record.internal.FileRecords.LogOffsetPosition;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class RecentBatchesTest {
 
     private record Placed(RecordBatch batch, int position) {
@@ -36,7 +40,7 @@ class RecentBatchesTest {
 
     @Test
     void everyOffsetOfTheLastBatchesIsFoundAndNoOther() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 100; i++) {

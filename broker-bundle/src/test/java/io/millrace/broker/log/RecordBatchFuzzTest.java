@@ -6,6 +6,7 @@ import io.millrace.broker.fuzz.Allocation;
 import io.millrace.broker.fuzz.Fuzzing;
 import io.millrace.broker.fuzz.Input;
 import io.millrace.broker.log.PartitionLog.Origin;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.internals.Crc32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,10 +53,17 @@ public class RecordBatchFuzzTest {
 
     @Test
     void knownRecordsAreStoredWholeOrRefused() throws Exception {
+        Fuzzing.replay(RecordBatchFuzzTest.class, RecordBatchFuzzTest::validate);
+    }
+
+    @Test
+    @Tag(Suite.TIMING)
+    void knownRecordsAreValidatedInBoundedTime() throws Exception {
         Fuzzing.replay(RecordBatchFuzzTest.class, RecordBatchFuzzTest::fuzzerTestOneInput);
     }
 
     @Test
+    @Tag(Suite.SEARCH)
     void newRecordsAreStoredWholeOrRefused() throws Exception {
         List<byte[]> seeds = new ArrayList<>();
         for (int topic = 0; topic < TOPICS.size(); topic++) {
@@ -89,6 +98,11 @@ public class RecordBatchFuzzTest {
     }
 
     public static void fuzzerTestOneInput(byte[] bytes) throws IOException {
+        assertThat(validate(bytes)).as("time to look at %d bytes", bytes.length).isLessThan(Duration.ofSeconds(2));
+    }
+
+    /** @return how long the broker's validation took */
+    private static Duration validate(byte[] bytes) throws IOException {
         Input input = new Input(bytes);
         LogLimits topic = TOPICS.get(input.below(TOPICS.size()));
         byte[] records = switch (input.below(3)) {
@@ -105,10 +119,11 @@ public class RecordBatchFuzzTest {
         assertThat(Allocation.of(look, bound)).as("memory for %d bytes", records.length).isLessThan(bound);
         long began = System.nanoTime();
         look.run();
-        assertThat(Duration.ofNanos(System.nanoTime() - began)).as("time to look at %d bytes", records.length).isLessThan(Duration.ofSeconds(2));
+        Duration took = Duration.ofNanos(System.nanoTime() - began);
         if (stored[0] != null) {
             assertReadable(stored[0], topic, MemoryRecords.readableRecords(ByteBuffer.wrap(records)));
         }
+        return took;
     }
 
     /** @return null if they are refused */

@@ -2,6 +2,8 @@ package io.millrace.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
@@ -17,9 +19,11 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The quick look at a batch against the look of Kafka's own record classes. */
+@Tag(Suite.SEEDED)
 class RecordScanTest {
 
     private static final int HEADER = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
@@ -31,7 +35,7 @@ class RecordScanTest {
 
     @Test
     void whateverItCallsFlawlessKafkaReadsWithoutObjection() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         int flawless = 0;
         for (int round = 0; round < 20_000; round++) {
@@ -69,7 +73,7 @@ class RecordScanTest {
 
     @Test
     void whatStandsBehindABatchDoesNotMatter() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 20_000; round++) {
             byte[] batch = batch(random, false);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fuzz.Fuzzing;
 import io.millrace.broker.fuzz.Input;
 import io.millrace.broker.log.PartitionLog.Origin;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -43,6 +45,7 @@ public class RecoveryFuzzTest {
     }
 
     @Test
+    @Tag(Suite.SEARCH)
     void newDamageIsNeitherServedNorDeadly() throws Exception {
         Random random = new Random(1);
         Fuzzing.search(RecoveryFuzzTest.class, Stream.generate(() -> {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.log.CompactedStore.HandClock;
 import io.millrace.broker.log.PartitionLog.Origin;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +22,12 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random logs in files lose exactly the segments that a naive model says: by time, by size, and before the start offset; and nothing else. */
+@Tag(Suite.SEEDED)
 class RetentionSimulationTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -37,7 +41,7 @@ class RetentionSimulationTest {
 
     @Test
     void whatRetentionTakesAndLeavesIsWhatTheRulesSay() throws Exception {
-        long first = Long.getLong("seed", System.nanoTime());
+        long first = Seed.get();
         int taken = 0;
         for (long seed = first; seed < first + RUNS; seed++) {
             try (Run run = new Run(seed, folder.resolve("run-" + seed))) {

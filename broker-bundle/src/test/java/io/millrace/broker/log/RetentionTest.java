@@ -2,20 +2,24 @@ package io.millrace.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Retention against what the documentation says of it, computed the slow way. */
+@Tag(Suite.SEEDED)
 class RetentionTest {
 
     private record Piece(long base, long end, int bytes, long newest) {}
 
     @Test
     void exactlyTheSegmentsGoThatTheRulesName() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 20_000; round++) {
             List<Piece> log = log(random);

@@ -7,6 +7,8 @@ import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.file.ClosedLog;
 import io.millrace.broker.log.file.ClosedLogs;
 import io.millrace.broker.log.file.OffsetCheckpoint;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -24,10 +26,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When segments begin and end, what stands beside them, and what a start makes of it. */
+@Tag(Suite.SEEDED)
 class SegmentsOnDiskTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -98,7 +102,7 @@ class SegmentsOnDiskTest {
 
     @Test
     void missingTornAndWrongIndexesAreRebuilt() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         try {
             damageIndexes(new Random(seed));
         } catch (Exception | AssertionError failed) {

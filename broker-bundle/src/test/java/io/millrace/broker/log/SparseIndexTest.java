@@ -2,6 +2,8 @@ package io.millrace.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,9 +11,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag(Suite.SEEDED)
 class SparseIndexTest {
 
     private record Batch(int lastOffset, int position, long newest, int newestOffset) {}
@@ -21,7 +25,7 @@ class SparseIndexTest {
 
     @Test
     void lookupsInMemoryAndInFilesFindWhatALinearSearchFinds() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 30; round++) {
             GrowingIndex growing = new GrowingIndex();

@@ -2,6 +2,8 @@ package io.millrace.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -18,10 +20,12 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A file without a checksum that says which records readers are not to see: what it says is compared with the log. */
+@Tag(Suite.SEEDED)
 class TransactionIndexTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -66,7 +70,7 @@ class TransactionIndexTest {
 
     @Test
     void aFlippedBitIsFoundUnlessItPointsIntoTheSameTransaction() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         Path damaged = folder.resolve("flipped");
         LogFixture.copy(written, damaged);
@@ -104,7 +108,7 @@ class TransactionIndexTest {
 
     @Test
     void tornAndForeignFilesAreWrittenAnew() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {
             Path damaged = folder.resolve("torn-" + round);

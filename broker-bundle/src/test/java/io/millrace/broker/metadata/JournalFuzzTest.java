@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fuzz.Fuzzing;
 import io.millrace.broker.fuzz.Input;
+import io.millrace.testing.Suite;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -47,6 +49,7 @@ public class JournalFuzzTest {
     }
 
     @Test
+    @Tag(Suite.SEARCH)
     void newJournalsAreReplayedOrRefused() throws Exception {
         Random random = new Random(1);
         Fuzzing.search(JournalFuzzTest.class, Stream.generate(() -> {

@@ -3,6 +3,8 @@ package io.millrace.broker.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,8 +15,10 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class PlacementTest {
 
     private static final int TOPICS = 5;
@@ -30,7 +34,7 @@ class PlacementTest {
 
     @Test
     void nodesGetEquallyManyReplicasAndPreferredLeaders() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int run = 0; run < 50; run++) {
             int count = 1 + random.nextInt(7);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fuzz.Fuzzing;
 import io.millrace.broker.wire.MalformedRequestException;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,9 +14,11 @@ import java.nio.channels.ReadableByteChannel;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any bytes, arriving in any pieces: what comes out are the frames that a reader of the whole would see, and memory in proportion to what arrived. */
+@Tag(Suite.SEEDED)
 public class FrameFuzzTest {
 
     private static final int MAX_BYTES = 1 << 20;
@@ -25,6 +29,7 @@ public class FrameFuzzTest {
     }
 
     @Test
+    @Tag(Suite.SEARCH)
     void newInputsAreCutIntoTheFramesOfTheWholeStream() throws Exception {
         Fuzzing.search(FrameFuzzTest.class, Stream.of());
     }
@@ -70,7 +75,7 @@ public class FrameFuzzTest {
 
     @Test
     void framesOfAllSizesOneAfterTheOtherAreTheirOwnWhereverTheyAreKept() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         ByteArrayOutputStream stream = new ByteArrayOutputStream();
         for (int i = 0; i < 60; i++) {

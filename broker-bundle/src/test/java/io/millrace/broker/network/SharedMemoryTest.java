@@ -2,6 +2,8 @@ package io.millrace.broker.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,18 +11,20 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The memory of all connections, shared by many threads. */
 @Timeout(60)
+@Tag(Suite.SEEDED)
 class SharedMemoryTest {
 
     private static final int KILOBYTE = 1024;
 
     @Test
     void requestsNeverTakeMoreThanThereIsAndEveryoneGetsSome() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         int capacity = 8 * 1024 * KILOBYTE;
         RequestMemory memory = new RequestMemory(capacity);
         AtomicLong held = new AtomicLong();

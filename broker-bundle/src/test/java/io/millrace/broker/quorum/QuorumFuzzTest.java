@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fuzz.Fuzzing;
 import io.millrace.broker.fuzz.Input;
 import io.millrace.broker.quorum.MessageCodec.Letter;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +38,7 @@ public class QuorumFuzzTest {
     }
 
     @Test
+    @Tag(Suite.SEARCH)
     void newLogsAndMessagesAreReadOrRefused() throws Exception {
         Random random = new Random(1);
         Fuzzing.search(QuorumFuzzTest.class, Stream.concat(messages().stream().map(QuorumFuzzTest::asInput), Stream.generate(() -> {

@@ -3,6 +3,8 @@ package io.millrace.broker.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -11,10 +13,12 @@ import java.util.Objects;
 import java.util.Random;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag(Suite.SEEDED)
 class ClientQuotasTest {
 
     /** Stands for an entity type that an entity does not have. */
@@ -39,7 +43,7 @@ class ClientQuotasTest {
 
     @Test
     void theMostSpecificEntityThatHasTheQuotaDecides() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         List<String> names = Arrays.asList(NONE, null, "a", "b");
         for (int round = 0; round < 2000; round++) {

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.millrace.broker.quota.RateMeters.Admission;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class RatesTest {
 
     private static final QuotaWindows WINDOWS = new QuotaWindows(11, 1);
@@ -22,7 +26,7 @@ class RatesTest {
 
     @Test
     void theRateIsThatOfTheWindowUnderWayAndTheFullOnesBefore() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             int windows = 2 + random.nextInt(10);
@@ -43,7 +47,7 @@ class RatesTest {
 
     @Test
     void whoeverIsStillAsLongAsToldUsesNoMoreThanTheBoundOverLong() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 100; round++) {
             RateMeters meters = new RateMeters(WINDOWS);
@@ -134,7 +138,7 @@ class RatesTest {
 
     @Test
     void mutationsNeverExceedBurstAndRateByMoreThanOneRequest() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 200; round++) {
             MutationMeters meters = new MutationMeters(WINDOWS);

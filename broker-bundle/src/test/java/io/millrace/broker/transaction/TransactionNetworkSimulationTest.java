@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.transaction.SimulatedProducer.Attempt;
 import io.millrace.broker.transaction.SimulatedProducer.Outcome;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
@@ -22,20 +25,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Producers of several transactional ids, of today's and of older clients, on a network that delays, reorders, repeats and loses what they say, with
  * a broker that crashes between any two steps and loses what was not durable. In the end each transaction must have become what its producer was
- * told, in all partitions or in none, and nothing may hang. {@code -Dmillrace.seeds=N} plays N more, chosen anew; {@code -Dmillrace.seed=S} plays that one.
+ * told, in all partitions or in none, and nothing may hang. {@code -Dseeds=N} plays N more, chosen by {@code -Dseed=S}.
  */
+@Tag(Suite.SEEDED)
 class TransactionNetworkSimulationTest {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionNetworkSimulationTest.class);
     private static final int STEPS = 20_000;
 
     static Stream<Long> seeds() {
-        Long only = Long.getLong("millrace.seed");
-        if (only != null) {
-            return Stream.of(only);
-        }
-        long more = Long.getLong("millrace.seeds", 4);
-        return LongStream.concat(LongStream.of(1, 2, 3, 5, 8, 13, 21, 34, 55, 89), new Random().longs(more)).boxed();
+        return LongStream.concat(LongStream.of(1, 2, 3, 5, 8, 13, 21, 34, 55, 89), new Random(Seed.get()).longs(Seed.count(4))).boxed();
     }
 
     @ParameterizedTest

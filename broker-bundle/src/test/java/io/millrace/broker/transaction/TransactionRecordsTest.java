@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.transaction.Transaction.State;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -11,13 +13,15 @@ import java.util.Random;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class TransactionRecordsTest {
 
     @RepeatedTest(50)
     void whatIsWrittenIsRead() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         Set<TopicPartition> partitions = new HashSet<>();
         for (int i = random.nextInt(20); i > 0; i--) {

@@ -6,6 +6,7 @@ import io.millrace.broker.fuzz.Allocation;
 import io.millrace.broker.fuzz.Fuzzing;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Endpoint;
+import io.millrace.testing.Suite;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every request of every version: decoding ends in a request or in {@link MalformedRequestException}, takes memory in proportion, and loses nothing. */
@@ -36,6 +38,7 @@ public class RequestFuzzTest {
     }
 
     @Test
+    @Tag(Suite.SEARCH)
     void newFramesAreDecodedOrRefused() throws Exception {
         RandomRequests requests = new RandomRequests(new Random(1));
         Fuzzing.search(RequestFuzzTest.class, FORMS.stream().map(form -> input(form, requests.frame(form.api, form.version))));

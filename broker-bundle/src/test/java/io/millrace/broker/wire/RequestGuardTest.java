@@ -8,6 +8,8 @@ import io.millrace.broker.fuzz.Allocation;
 import io.millrace.broker.wire.WireShape.Array;
 import io.millrace.broker.wire.WireShape.Struct;
 import io.millrace.broker.wire.WireShape.Tagged;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +19,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class RequestGuardTest {
 
     private static Stream<ApiKeys> apis() {
@@ -27,7 +31,7 @@ class RequestGuardTest {
 
     @Test
     void everyWellFormedRequestOfEveryVersionPasses() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         RandomRequests requests = new RandomRequests(new Random(seed));
         apis().forEach(api -> {
             for (short version : api.allVersions()) {
@@ -86,7 +90,7 @@ class RequestGuardTest {
 
     @Test
     void whatDecodingTakesIsInProportionToTheBytes() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         RandomRequests requests = new RandomRequests(random);
         apis().forEach(api -> {

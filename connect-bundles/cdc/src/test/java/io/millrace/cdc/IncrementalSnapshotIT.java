@@ -2,6 +2,7 @@ package io.millrace.cdc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -9,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Rows that are asked for while their table is altered, or the connection is lost. */
 @ExtendWith(Server.class)
+@Tag(Suite.FAULTS)
 class IncrementalSnapshotIT {
 
     private static final int ROWS = 100;

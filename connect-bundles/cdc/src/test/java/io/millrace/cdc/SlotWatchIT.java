@@ -2,16 +2,19 @@ package io.millrace.cdc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What a capture tells of the server, and what is looked after while it runs and while it does not. */
 @ExtendWith(Server.class)
+@Tag(Suite.FAULTS)
 class SlotWatchIT {
 
     private static final Duration OFTEN = Duration.ofMillis(100);

@@ -3,16 +3,19 @@ package io.millrace.cdc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Captures of a server that takes no changes: what they need is made on its primary. */
 @ExtendWith(Server.class)
+@Tag(Suite.FAULTS)
 class StandbyIT {
 
     @TempDir

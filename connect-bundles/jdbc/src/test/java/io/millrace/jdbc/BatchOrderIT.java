@@ -3,6 +3,8 @@ package io.millrace.jdbc;
 import static io.millrace.jdbc.SinkFixture.fields;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +12,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A batch gives the tables that its records give one after the other. */
+@Tag(Suite.SEEDED)
 class BatchOrderIT {
 
     private static final String[] BY_KEY = {"insert.mode", "upsert", "pk.mode", "record_key", "delete.enabled", "true"};
@@ -97,7 +101,7 @@ class BatchOrderIT {
     void manyRowsAreWhatSingleOnesWouldBe() throws SQLException {
         String columns = "(id bigint, t text, raw bytea, price numeric(10, 2), at timestamptz, tags text[], doc jsonb, yes boolean, ratio real, code char(4), n int DEFAULT 7)";
         sink.execute("CREATE TABLE whole " + columns, "CREATE TABLE alone " + columns);
-        long seed = new Random().nextLong();
+        long seed = Seed.get();
         Random random = new Random(seed);
         List<SinkRecord> batch = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
@@ -131,7 +135,7 @@ class BatchOrderIT {
             update | id bigint PRIMARY KEY, a int, b text, c int UNIQUE
             update | id numeric PRIMARY KEY, a int, b text, c int""")
     void aBatchIsItsRecordsOneAfterTheOther(String mode, String columns) throws SQLException {
-        long seed = new Random().nextLong();
+        long seed = Seed.get();
         Random random = new Random(seed);
         sink.execute("CREATE TABLE whole (" + columns + ")", "CREATE TABLE alone (" + columns + ")");
         if (mode.equals("update")) {

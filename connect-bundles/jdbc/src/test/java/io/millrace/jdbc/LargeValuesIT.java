@@ -2,16 +2,19 @@ package io.millrace.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Values that are stored out of line: the server's log does not repeat them when another column changes. */
+@Tag(Suite.FAULTS)
 class LargeValuesIT {
 
     private static final Map<String, String> LARGE = Map.ofEntries(Map.entry("text", "string_agg(i::text, ' ')"), Map.entry("varchar(60000)", "string_agg(i::text, ' ')"),

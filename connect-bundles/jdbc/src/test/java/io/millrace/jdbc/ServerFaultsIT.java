@@ -4,6 +4,7 @@ import static io.millrace.jdbc.SinkFixture.fields;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Suite;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -11,10 +12,12 @@ import java.util.List;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What is the server's fault never counts against a record, even where all errors are tolerated: the batch comes again and is written then. */
+@Tag(Suite.FAULTS)
 class ServerFaultsIT {
 
     @RegisterExtension

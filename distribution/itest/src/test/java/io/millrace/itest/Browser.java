@@ -62,7 +62,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     static Browser open(Path program, Path folder, String url) throws IOException {
         Path output = folder.resolve("chromium.log");
         List<String> command = new ArrayList<>(List.of(program.toString(), "--headless=new", "--disable-gpu", "--no-first-run", "--disable-background-networking",
-                "--disable-component-update", "--ignore-certificate-errors", "--hide-scrollbars", "--remote-debugging-port=0", "--user-data-dir=" + folder.resolve("profile"),
+                "--disable-component-update", "--disable-sync", "--disable-quic", "--ignore-certificate-errors", "--hide-scrollbars", "--remote-debugging-port=0", "--user-data-dir=" + folder.resolve("profile"),
                 "about:blank"));
         if (System.getProperty("user.name").equals("root")) {
             // Its sandbox refuses to work for root.

@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Suite;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -11,8 +12,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * exactly once, the worker at least once. Prints the medians of what {@link RowMeter} measures, with the processor time of all of them but the database.
  * {@code -Dmillrace.database.lanes=snapshot,changes,delay} leaves out what is not named; changes and delay come after a snapshot.
  */
-@EnabledIfSystemProperty(named = "millrace.database.rows", matches = "\\d+")
+@Tag(Suite.TIMING)
 class CaptureComparisonIT {
 
     private static final String JSON = "key.converter.schemas.enable=%1$s\nvalue.converter.schemas.enable=%1$s".formatted(DatabaseThroughputIT.SCHEMAS);

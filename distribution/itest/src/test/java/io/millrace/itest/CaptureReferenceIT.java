@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,18 +21,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random transactions are captured twice: by a connector of the platform, and by {@code millrace capture}, which runs Debezium's own engine. Every event has to be the
  * same, field by field, in the same order. Beside them each of the two sends the rows of a table that was changed again, at a time of its own.
- * {@code -Dmillrace.capture.transactions=} sets how many there are, {@code -Dmillrace.capture.seed=} repeats a run.
+ * {@code -Dmillrace.capture.transactions=} sets how many there are, {@code -Dseed=} repeats a run.
  */
+@Tag(Suite.COMPAT)
 class CaptureReferenceIT {
 
     private static final int TRANSACTIONS = Integer.getInteger("millrace.capture.transactions", 300);
-    private static final long SEED = Long.getLong("millrace.capture.seed", System.nanoTime());
+    private static final long SEED = Seed.get();
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int KEYS = 8;
     private static final ObjectMapper JSON = new ObjectMapper();

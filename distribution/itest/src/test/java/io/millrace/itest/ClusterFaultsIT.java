@@ -2,6 +2,8 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -19,8 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three nodes of which one after the other fails under load. Longer: {@code -Dmillrace.cluster.faults=300}; the same faults again:
- * {@code -Dmillrace.crash.seed=N}.
+ * {@code -Dseed=N}.
  */
+@Tag(Suite.FAULTS)
 class ClusterFaultsIT {
 
     private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", 5);
@@ -48,8 +52,8 @@ class ClusterFaultsIT {
     @Test
     @Timeout(36_000)
     void whatWasAcknowledgedSurvivesWhateverHappensToOneNode() throws Exception {
-        long seed = Long.getLong("millrace.crash.seed", System.nanoTime());
-        System.out.println("millrace.crash.seed=" + seed);
+        long seed = Seed.get();
+        System.out.println("seed=" + seed);
         Random random = new Random(seed);
         Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
         try {

@@ -1,7 +1,8 @@
 package io.millrace.itest;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,19 +17,21 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three hosts, each with a disk and a cable of its own, which fail under load. Takes minutes and much memory, so that it runs with
- * {@code -Dmillrace.cluster.faults=N} only; the same faults again: {@code -Dmillrace.crash.seed=N}; as many as fit into a time:
+ * Three hosts, each with a disk and a cable of its own, which fail under load. Takes minutes and much memory. More faults:
+ * {@code -Dmillrace.cluster.faults=N}; the same faults again: {@code -Dseed=N}; as many as fit into a time:
  * {@code -Dmillrace.cluster.minutes=N}; hundreds of them: {@code -Dmillrace.crash.calm=10}.
  */
+@Tag(Suite.FAULTS)
 class ClusterHostFaultsIT {
 
-    private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", 0);
+    private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", 5);
     private static final Duration LONGEST = Duration.ofMinutes(Long.getLong("millrace.cluster.minutes", 600));
     private static final int HOSTS = 3;
     private static final int PORT = 9092;
@@ -56,9 +59,8 @@ class ClusterHostFaultsIT {
     @Test
     @Timeout(36_000)
     void whatWasAcknowledgedSurvivesWhateverHappensToTheirPowerNetworkAndDisks() throws Throwable {
-        assumeTrue(FAULTS > 0, TESTED + " is not tested, since it takes minutes: -Dmillrace.cluster.faults=5 does it");
-        long seed = Long.getLong("millrace.crash.seed", System.nanoTime());
-        System.out.println("millrace.crash.seed=" + seed);
+        long seed = Seed.get();
+        System.out.println("seed=" + seed);
         Random random = new Random(seed);
         Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
         try (HostNetwork network = HostNetwork.create(HOSTS, TESTED)) {

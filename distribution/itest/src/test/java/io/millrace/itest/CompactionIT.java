@@ -3,6 +3,8 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -28,14 +30,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code kill -9} while logs are compacted all the time and written to. Longer: {@code -Dmillrace.crash.kills=200}; the same moments again:
- * {@code -Dmillrace.crash.seed=N}, as printed.
+ * {@code -Dseed=N}, as printed.
  */
+@Tag(Suite.FAULTS)
 class CompactionIT {
 
     private static final int KILLS = Integer.getInteger("millrace.crash.kills", 4);
@@ -56,8 +60,8 @@ class CompactionIT {
     @Test
     @Timeout(3600)
     void theLatestOfEachKeySurvivesKillNineInTheMiddleOfACleaning() throws Exception {
-        long seed = Long.getLong("millrace.crash.seed", System.nanoTime());
-        System.out.println("millrace.crash.seed=" + seed);
+        long seed = Seed.get();
+        System.out.println("seed=" + seed);
         Random random = new Random(seed);
         Path data = folder.resolve("data");
         int interrupted = 0;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,11 +12,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What connectors rely on when they fail or have nothing to do: the same plugin on Millrace and, with {@code -Dconnect.peer.libs}, on a stock worker. */
+/** What connectors rely on when they fail or have nothing to do: the same plugin on Millrace and on a stock worker. */
+@Tag(Suite.COMPAT)
 class ConnectContractIT {
 
     private static final String[] VALUES = Stream.iterate(0, i -> i < 10, i -> i + 1).map(i -> "value " + i).toArray(String[]::new);
@@ -48,7 +50,6 @@ class ConnectContractIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "connect.peer.libs", matches = ".+")
     void aStockWorkerDoesTheSame() throws Exception {
         DiaryConnectors diaries = new DiaryConnectors(folder);
         ObjectMapper json = new ObjectMapper();

@@ -2,6 +2,7 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,8 +13,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * same broker, in turn. Prints records per second and processor time per record, the broker's included. Both deliver exactly once, unless
  * {@code -Dconnect.peer.at.least.once=true} lets the stock worker do less.
  */
-@EnabledIfSystemProperty(named = "connect.peer.libs", matches = ".+")
+@Tag(Suite.TIMING)
 class ConnectThroughputIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.unruly.UnrulyPlugin;
 import io.millrace.itest.unruly.UnrulySink;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -20,10 +21,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plugins that do what they must not, each in the running platform beside a connector that must not notice. */
+@Tag(Suite.TIMING)
 class ContainmentIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

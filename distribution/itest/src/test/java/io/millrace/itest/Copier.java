@@ -1,5 +1,6 @@
 package io.millrace.itest;
 
+import io.millrace.testing.Seed;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class Copier {
 
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final Random RANDOM = new Random();
+    private static final Random RANDOM = new Random(Seed.get());
 
     private Copier() {}
 

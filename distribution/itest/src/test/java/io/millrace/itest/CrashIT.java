@@ -2,20 +2,24 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code kill -9} in a loop under load. Longer: {@code -Dmillrace.crash.kills=200}; the same moments again: {@code -Dmillrace.crash.seed=N}, as
+ * {@code kill -9} in a loop under load. Longer: {@code -Dmillrace.crash.kills=200}; the same moments again: {@code -Dseed=N}, as
  * printed.
  */
+@Tag(Suite.SEEDED)
 class CrashIT {
 
     private static final int KILLS = Integer.getInteger("millrace.crash.kills", 5);
@@ -26,8 +30,8 @@ class CrashIT {
     @Test
     @Timeout(3600)
     void whatWasAcknowledgedSurvivesKillNine() throws Exception {
-        long seed = Long.getLong("millrace.crash.seed", System.nanoTime());
-        System.out.println("millrace.crash.seed=" + seed);
+        long seed = Seed.get();
+        System.out.println("seed=" + seed);
         Random random = new Random(seed);
         int port = Millrace.freePort();
         Path data = folder.resolve("data");

@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Suite;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -12,8 +13,8 @@ import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
@@ -24,7 +25,7 @@ import org.postgresql.copy.CopyManager;
  * row, and how long a single change takes to its reader. {@code -Dmillrace.database.lanes=source,sink,snapshot,changes,delay} leaves out what is not named;
  * a sink has what a source wrote, and changes come after a snapshot. {@code -Dmillrace.database.ranges=2} has the source read ahead, as it does by default.
  */
-@EnabledIfSystemProperty(named = "millrace.database.rows", matches = "\\d+")
+@Tag(Suite.TIMING)
 class DatabaseThroughputIT {
 
     private static final int RANGES = Integer.getInteger("millrace.database.ranges", 0);

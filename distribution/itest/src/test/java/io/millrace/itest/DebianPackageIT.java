@@ -2,6 +2,7 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The package that {@code distribution/deb/build} makes, installed, upgraded and removed as docs/installation.md says. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag(Suite.COMPAT)
 class DebianPackageIT {
 
     private static final Path DISTRIBUTION = Path.of("..");

@@ -3,14 +3,17 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.PostgreSQLContainer;
 
 /** The demo against somebody else's server: a PostgreSQL in a container. Skipped where there is no container engine. */
+@Tag(Suite.COMPAT)
 class DemoOnContainerIT {
 
     @TempDir

@@ -2,6 +2,8 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +32,7 @@ import org.slf4j.Logger;
  * broker and the loops' processes are killed in turn; in the end each record was copied exactly once, in order.
  */
 @Timeout(240)
+@Tag(Suite.FAULTS)
 class ExactlyOnceIT {
 
     private static final int PARTITIONS = 2;
@@ -40,7 +44,7 @@ class ExactlyOnceIT {
 
     @Test
     void eachRecordIsCopiedOnceHoweverOftenBrokerAndClientsAreKilled() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         int port = Millrace.freePort();

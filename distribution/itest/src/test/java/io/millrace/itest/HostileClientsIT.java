@@ -3,6 +3,8 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.luben.zstd.ZstdOutputStream;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,6 +37,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients that do what no client should, one kind after another, against a node with a small heap. It stays up and calm, and a well-behaved client
  * beside them notices nothing.
  */
+@Tag(Suite.FAULTS)
 class HostileClientsIT {
 
     /** A loaded machine stalls everybody now and then; a client that waits for a hostile one waits for far longer. */
@@ -60,8 +64,8 @@ class HostileClientsIT {
     @Test
     @Timeout(600)
     void hostileClientsHarmNobody() throws Exception {
-        long seed = Long.getLong("millrace.hostile.seed", System.nanoTime());
-        System.out.println("millrace.hostile.seed=" + seed);
+        long seed = Seed.get();
+        System.out.println("seed=" + seed);
         Random random = new Random(seed);
         try (Millrace broker = Millrace.startWith(Map.of("MILLRACE_OPTS", "-Xmx256m"), folder.resolve("data")); Witness witness = new Witness(broker.bootstrap())) {
             witness.longestAfterMore(5);

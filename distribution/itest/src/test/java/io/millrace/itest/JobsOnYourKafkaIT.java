@@ -4,17 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.programs.Measured;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes on an Apache Kafka broker divide a job. One of them is paused until the other one does all, and then finds that it is late. */
+@Tag(Suite.COMPAT)
 class JobsOnYourKafkaIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

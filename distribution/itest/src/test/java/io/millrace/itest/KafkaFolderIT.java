@@ -8,6 +8,8 @@ import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.itest.RecordScene.Content;
 import io.millrace.itest.RecordScene.Seen;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +34,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.compress.Compression;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * broker wrote, stopped in order or killed.
  */
 @Timeout(600)
+@Tag(Suite.COMPAT)
 class KafkaFolderIT {
 
     @TempDir
@@ -52,7 +56,7 @@ class KafkaFolderIT {
 
     @Test
     void eachReadsWhatTheOtherWrote() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         System.out.println("seed " + seed);
         RecordScene ours = new RecordScene("ours-", seed);
         RecordScene theirs = new RecordScene("theirs-", seed + 1);

@@ -3,6 +3,8 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
@@ -19,16 +21,18 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Databases to which random transactions write, and whose tables others change meanwhile, are copied by captures and by JDBC sources, while the node and the server are
- * killed, plugins are updated, and connections are cut. In the end each copy is equal, by the server's own word. {@code -Dmillrace.ledger.seed=} repeats a run,
+ * killed, plugins are updated, and connections are cut. In the end each copy is equal, by the server's own word. {@code -Dseed=} repeats a run,
  * {@code -Dmillrace.ledger.seeds=} says how many databases there are, of which {@code -Dmillrace.ledger.lanes=} are there at once.
  * {@code -Dmillrace.ledger.server=/usr/lib/postgresql/15} takes the programs of another PostgreSQL than the embedded one.
  */
+@Tag(Suite.FAULTS)
 class LedgerFaultsIT {
 
     private static final int SEEDS = Integer.getInteger("millrace.ledger.seeds", 2);
@@ -54,7 +58,7 @@ class LedgerFaultsIT {
 
     @Test
     void copiesAreEqualWhateverIsKilledUpdatedOrCut() throws Exception {
-        long first = Long.getLong("millrace.ledger.seed", System.nanoTime() / 1_000 % 1_000_000);
+        long first = Seed.get();
         Map<Long, String> unequal = new TreeMap<>();
         String programs = System.getProperty("millrace.ledger.server");
         if (programs != null) {
@@ -78,7 +82,7 @@ class LedgerFaultsIT {
     }
 
     private void round(long first, long end, Map<Long, String> unequal) throws Exception {
-        System.out.println("-Dmillrace.ledger.seed=" + first + " -Dmillrace.ledger.seeds=" + (end - first));
+        System.out.println("-Dseed=" + first + " -Dmillrace.ledger.seeds=" + (end - first));
         List<LedgerLane> lanes = new ArrayList<>();
         Path data = folder.resolve("data" + first);
         millrace = Millrace.startOn(port, data, BRIEFLY_WATCHED);

@@ -3,6 +3,8 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.math.BigDecimal;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -20,14 +22,16 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Money moves between accounts in concurrent transactions on PostgreSQL, and goes through the JDBC source and sink into a SQLite file, while the node is killed again and
  * again. In the end both databases are equal: entries, which are only ever inserted, were written once each. {@code -Dmillrace.ledger.target=jdbc:mariadb://...} takes another
- * database, whose driver must be on the class path; {@code -Dmillrace.ledger.kills=} and {@code -Dmillrace.ledger.seed=} say how often and how.
+ * database, whose driver must be on the class path; {@code -Dmillrace.ledger.kills=} and {@code -Dseed=} say how often and how.
  */
+@Tag(Suite.FAULTS)
 class LedgerIT {
 
     private static final int KILLS = Integer.getInteger("millrace.ledger.kills", 3);
@@ -46,8 +50,8 @@ class LedgerIT {
 
     @Test
     void twoDatabasesAreEqualThoughTheNodeBetweenThemIsKilled() throws Exception {
-        long seed = Long.getLong("millrace.ledger.seed", System.nanoTime());
-        System.out.println("millrace.ledger.seed=" + seed);
+        long seed = Seed.get();
+        System.out.println("seed=" + seed);
         String target = System.getProperty("millrace.ledger.target", "jdbc:sqlite:" + folder.resolve("copy.db"));
         int port = Millrace.freePort();
         Path data = folder.resolve("data");

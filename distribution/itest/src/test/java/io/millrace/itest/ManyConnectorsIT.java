@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Many connectors with two tasks each that have nothing to do, every other one a sink: what they cost, and how soon they run again after a stop and after
  * {@code kill -9}. Prints its measurements; {@code -Dmillrace.many.connectors=500} takes as many.
  */
+@Tag(Suite.TIMING)
 class ManyConnectorsIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);

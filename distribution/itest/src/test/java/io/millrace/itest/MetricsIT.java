@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -36,10 +37,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the forked platform tells of itself, after a known load: as Prometheus scrapes it and as dashboards for Kafka read it. */
+@Tag(Suite.COMPAT)
 class MetricsIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

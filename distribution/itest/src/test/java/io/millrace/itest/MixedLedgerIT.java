@@ -3,23 +3,25 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random transactions on a MariaDB are captured into a PostgreSQL, and from there into a SQLite file and another database of the MariaDB, while the node and the MariaDB
- * are killed and connections are cut. In the end all four are equal. Runs with {@code -Dmillrace.ledger.mixed=FAULTS}; {@code -Dmillrace.ledger.seed=} repeats a run.
+ * are killed and connections are cut. In the end all four are equal. {@code -Dmillrace.ledger.mixed=N} sets the number of faults; {@code -Dseed=} repeats a run.
  * Debezium's connector comes from the user's Maven repository, as docs/capture.md says.
  */
-@EnabledIfSystemProperty(named = "millrace.ledger.mixed", matches = "\\d+")
+@Tag(Suite.FAULTS)
 class MixedLedgerIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(180);
@@ -34,8 +36,8 @@ class MixedLedgerIT {
     @Test
     @Timeout(36_000)
     void databasesOfThreeMakesAreEqualWhateverIsKilledOrCut() throws Exception {
-        long seed = Long.getLong("millrace.ledger.seed", System.nanoTime());
-        System.out.println("-Dmillrace.ledger.seed=" + seed);
+        long seed = Seed.get();
+        System.out.println("-Dseed=" + seed);
         Random random = new Random(seed);
         try (MySqlServer maria = MySqlServer.startMariaDb(folder); EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"));
                 CutProxy proxy = CutProxy.to(postgres.port())) {
@@ -46,7 +48,7 @@ class MixedLedgerIT {
             millrace = Millrace.startOn(port, folder.resolve("data"));
             try (Payments payments = Payments.begin(source, seed)) {
                 connect(maria, proxy, copies);
-                for (int i = 0; i < Integer.getInteger("millrace.ledger.mixed"); i++) {
+                for (int i = 0; i < Integer.getInteger("millrace.ledger.mixed", 3); i++) {
                     Set<String> before = Payments.rows(copies.getLast());
                     millrace.await("changes in the last copy", LIMIT, () -> !Payments.rows(copies.getLast()).equals(before));
                     if (i % 3 == 0) {

@@ -3,14 +3,17 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A table with every type of MySQL is copied by a capture and by the JDBC source, on a real server, which compares the copies itself. */
+@Tag(Suite.COMPAT)
 class MySqlIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

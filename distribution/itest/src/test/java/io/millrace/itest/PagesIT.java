@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Order(1)
+@Tag(Suite.COMPAT)
 class PagesIT {
 
     private static final Path PROJECT = Path.of("..", "..");
@@ -101,7 +104,7 @@ class PagesIT {
     @Test
     void theFirstStepsAndAClusterDoWhatTheirPagesSay() throws Exception {
         assertThat(PageExample.of(Files.readString(PROJECT.resolve("README.md"))).stream().flatMap(example -> example.command().lines()))
-                .as("commands for which nothing else has to be installed").allMatch(line -> line.startsWith("./millrace ") || line.startsWith("    "));
+                .as("commands for which nothing else has to be installed").allMatch(line -> line.startsWith("./millrace ") || line.startsWith("./mvnw ") || line.startsWith("    "));
         try (PageReader reader = new PageReader(folder.resolve("reader")); UserRepository repository = repository();
                 EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"))) {
             run(postgres, "postgres", "CREATE ROLE \"user\" SUPERUSER LOGIN", "CREATE DATABASE shop");

@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Suite;
 import io.millrace.testkit.PluginTestKit;
 import java.io.File;
 import java.io.IOException;
@@ -22,10 +23,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What authors are told to begin with works: what {@code millrace plugin new} writes, its test, and the stream jobs of {@code docs/streams.md}. */
+@Tag(Suite.COMPAT)
 class PluginAuthorIT {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();

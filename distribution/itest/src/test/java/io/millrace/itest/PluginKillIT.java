@@ -3,6 +3,8 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,14 +13,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code kill -9} when an operation on a plugin tells of a step, with a connector of it running: afterwards there is the old or the new, whole, and the
- * connector goes on without a gap. {@code -Dmillrace.kill.rounds=} sets how often; what is beyond the planned ones is drawn with {@code -Dmillrace.kill.seed=}.
+ * connector goes on without a gap. {@code -Dmillrace.kill.rounds=} sets how often; what is beyond the planned ones is drawn with {@code -Dseed=}.
  */
+@Tag(Suite.FAULTS)
 class PluginKillIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -42,7 +46,7 @@ class PluginKillIT {
 
     @Test
     void aKillAtAnyStepLeavesTheOldOrTheNew() throws Exception {
-        long seed = Long.getLong("millrace.kill.seed", System.nanoTime());
+        long seed = Seed.get();
         System.out.println("kill -9 during operations on plugins, seed " + seed);
         int[] outcomes = new int[2];
         millrace = Millrace.start(data);

@@ -2,10 +2,12 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * How long plugins take to be installed, updated, rolled back and removed, and a connector to be configured anew; what the outputs of the swapped connector and of others show of it: theirs beside
  * what they show in as much time without a change. Prints its measurements; {@code -Dmillrace.times.rounds=50} takes as many.
  */
+@Tag(Suite.TIMING)
 class PluginTimesIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -2,6 +2,8 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -18,13 +20,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The disk's power is cut under load. Longer: {@code -Dmillrace.crash.power.losses=50}; the same moments again: {@code -Dmillrace.crash.seed=N}.
+ * The disk's power is cut under load. Longer: {@code -Dmillrace.crash.power.losses=50}; the same moments again: {@code -Dseed=N}.
  */
+@Tag(Suite.FAULTS)
 class PowerLossIT {
 
     private static final int LOSSES = Integer.getInteger("millrace.crash.power.losses", 2);
@@ -36,8 +40,8 @@ class PowerLossIT {
     @Timeout(3600)
     void whatWasAcknowledgedSurvivesPowerLoss() throws Throwable {
         try (LoopDisk disk = LoopDisk.create(folder, "power loss")) {
-            long seed = Long.getLong("millrace.crash.seed", System.nanoTime());
-            System.out.println("millrace.crash.seed=" + seed);
+            long seed = Seed.get();
+            System.out.println("seed=" + seed);
             Random random = new Random(seed);
             int port = Millrace.freePort();
             Path data = disk.path().resolve("data");

@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /** Measures how rows of a table are brought into topics, and what processor time the processes that do it need together. Prints each figure and keeps it. */
 final class RowMeter implements AutoCloseable {
 
-    static final int ROWS = Integer.getInteger("millrace.database.rows", 0);
+    static final int ROWS = Integer.getInteger("millrace.database.rows", 200_000);
     static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
     static final Set<String> LANES = Set.of(System.getProperty("millrace.database.lanes", "source,sink,snapshot,changes,delay").split(","));
     private static final Duration LIMIT = Duration.ofMinutes(5);

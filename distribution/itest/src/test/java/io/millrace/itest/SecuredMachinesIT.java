@@ -2,6 +2,7 @@ package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A closed cluster on several machines, made by what docs/security.md has people type on each of them. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag(Suite.COMPAT)
 class SecuredMachinesIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);

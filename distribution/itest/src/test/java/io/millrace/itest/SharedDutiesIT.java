@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.itest.programs.Measured;
 import io.millrace.itest.programs.WordCount;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * jobs, is killed: all goes on, exactly. More often: {@code -Dmillrace.duties.kills=N}.
  */
 @Timeout(480)
+@Tag(Suite.FAULTS)
 class SharedDutiesIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -1,5 +1,6 @@
 package io.millrace.itest;
 
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,10 +14,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks of sinks take their places in their groups again after a kill, which brings no rebalance by itself. */
+@Tag(Suite.FAULTS)
 class SinkRestartIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

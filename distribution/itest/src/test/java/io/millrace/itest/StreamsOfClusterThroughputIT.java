@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.itest.programs.Measured;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +14,8 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What a job costs on three nodes, in processor time of all of them for each record: with batches that its node sends to the partitions' leaders, and with Kafka's
  * producer instead, which it takes where clients have quotas. In turn, over records that are there.
  */
-@EnabledIfSystemProperty(named = "millrace.streams.records", matches = "\\d+")
+@Tag(Suite.TIMING)
 class StreamsOfClusterThroughputIT {
 
     private static final int NODES = 3;

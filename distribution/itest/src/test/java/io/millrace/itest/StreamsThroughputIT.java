@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.itest.programs.Measured;
+import io.millrace.testing.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +24,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,10 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
  * The same programs as jobs of the platform and as applications of Kafka Streams on Kafka, in turn, over records that are there. Prints the processor time of
  * all processes per record, from when a fifth of the records is committed until all are: by then classes are loaded and most is compiled.
  */
-@EnabledIfSystemProperty(named = "millrace.streams.records", matches = "\\d+")
+@Tag(Suite.TIMING)
 class StreamsThroughputIT {
 
-    static final int RECORDS = Integer.getInteger("millrace.streams.records", 0);
+    static final int RECORDS = Integer.getInteger("millrace.streams.records", 500_000);
     static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
     private static final String ENGINE = System.getProperty("millrace.streams.engine", "millrace");
     static final List<String> PROGRAMS = List.of(System.getProperty("millrace.streams.programs", "map,count,tumbling,sessions,join,tables").split(","));

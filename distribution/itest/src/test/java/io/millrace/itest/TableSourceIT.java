@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -26,6 +28,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The JDBC source reads a table that others write to in transactions of all lengths, while the node is killed again and again. In the end each row that was
  * committed was read once. {@code -Dmillrace.table.rows=} sets how many rows there are from the first, {@code -Dmillrace.table.kills=} how often the node is killed.
  */
+@Tag(Suite.FAULTS)
 class TableSourceIT {
 
     private static final int ROWS = Integer.getInteger("millrace.table.rows", 3_000);
@@ -54,7 +58,7 @@ class TableSourceIT {
 
     @Test
     void eachRowComesOnceHoweverOftenTheNodeIsKilled() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         System.out.println("seed " + seed);
         int port = Millrace.freePort();
         Path data = folder.resolve("data");

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,10 +36,18 @@ class PlatformTest {
             assertThat(instance.listen()).isEqualTo("127.0.0.1:19092");
         });
         assertThat(platform.describe()).contains("127.0.0.1:19092", data().toString());
+        platform.stop();
+        assertThat(Instance.on(data())).isEmpty();
+    }
+
+    @Test
+    @Tag(Suite.TIMING)
+    void itStopsWithinFiveSeconds() throws Exception {
+        Platform platform = Platform.start(options(distribution().withBroker()).listen("127.0.0.1:19092"));
+        platform.awaitStarted();
         long before = System.nanoTime();
         platform.stop();
         assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(5));
-        assertThat(Instance.on(data())).isEmpty();
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.millrace.hosted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,14 +23,16 @@ import org.apache.kafka.streams.StreamsConfig.InternalConfig;
 import org.apache.kafka.streams.TestInputTopic;
 import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.test.TestRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same programs over the same records on Kafka Streams and on the platform's engine. More of them with {@code -Dseeds=N}. */
+@Tag(Suite.SEEDED)
 class KafkaStreamsOracleTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 12);
-    private static final long FIRST = Long.getLong("seed", 1);
+    private static final int SEEDS = Seed.count(12);
+    private static final long FIRST = Seed.get();
 
     /** Outer joins and closed windows tell their results at once, and not by the clock. */
     private static final Map<String, String> CONFIG = Map.of("default.key.serde", Serdes.StringSerde.class.getName(), "default.value.serde", Serdes.StringSerde.class.getName(),

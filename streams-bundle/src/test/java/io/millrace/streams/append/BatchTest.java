@@ -3,6 +3,8 @@ package io.millrace.streams.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.log.LogWriter.Producer;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -15,10 +17,12 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Batches are byte for byte what Kafka's own classes write. */
+@Tag(Suite.SEEDED)
 class BatchTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
@@ -50,7 +54,7 @@ class BatchTest {
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void recordsAreWrittenAsKafkaWritesThem(String codec) {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         System.out.println(codec + ": seed " + seed);
         Random random = new Random(seed);
         Compression compression = Compression.of(codec).build();

@@ -3,6 +3,8 @@ package io.millrace.streams.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,12 +38,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The producer in the process of the real broker, beside Kafka's own clients. */
 @Timeout(60)
+@Tag(Suite.SEEDED)
 class LogProducerTest {
 
     private static final TopicPartition OUT = new TopicPartition("out", 0);
@@ -265,7 +269,7 @@ class LogProducerTest {
 
     @Test
     void recordsAndWhatIsToldOfThemAreAsWithKafkasProducer() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         broker.createTopic("ours", 5, Map.of());

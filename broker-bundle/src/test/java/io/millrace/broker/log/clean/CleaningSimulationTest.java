@@ -3,6 +3,8 @@ package io.millrace.broker.log.clean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.log.clean.NaiveLog.Entry;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,9 +22,11 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random logs, cleaned again and again, hold what a naive model says. */
+@Tag(Suite.SEEDED)
 class CleaningSimulationTest {
 
     private static final int RUNS = 300;
@@ -31,7 +35,7 @@ class CleaningSimulationTest {
 
     @Test
     void cleanedLogsHoldWhatTheNaiveModelSays() {
-        long first = Long.getLong("seed", System.nanoTime());
+        long first = Seed.get();
         int cleanings = 0;
         for (long seed = first; seed < first + RUNS; seed++) {
             try {

@@ -2,6 +2,8 @@ package io.millrace.broker.log.clean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,12 +15,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Producers commit and abort side by side while the log is rolled, cleaned and cut off at its beginning: whoever reads committed records finds of
  * each key what was committed last, before and after each cleaning and in between, from wherever and in whatever portions he reads.
  */
+@Tag(Suite.SEEDED)
 class CommittedReadSimulationTest {
 
     private static final int RUNS = Integer.getInteger("runs", 60);
@@ -26,7 +30,7 @@ class CommittedReadSimulationTest {
 
     @Test
     void readersOfCommittedRecordsSeeTheSameTableBeforeAndAfterEachCleaning() {
-        long first = Long.getLong("seed", System.nanoTime());
+        long first = Seed.get();
         int cleanings = 0;
         int markersGone = 0;
         for (long seed = first; seed < first + RUNS; seed++) {

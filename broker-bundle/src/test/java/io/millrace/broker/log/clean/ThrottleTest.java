@@ -2,14 +2,18 @@ package io.millrace.broker.log.clean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class ThrottleTest {
 
     @Test
     void inTheLongRunNoMorePassesThanIsAllowed() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (double rate : new double[] {1e3, 1e6, 50e6}) {
             Throttle throttle = new Throttle(rate);

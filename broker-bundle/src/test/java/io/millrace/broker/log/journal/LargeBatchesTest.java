@@ -2,9 +2,13 @@ package io.millrace.broker.log.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class LargeBatchesTest {
 
     private static final int LARGE = LargeBatches.LARGE_BYTES;
@@ -46,7 +50,7 @@ class LargeBatchesTest {
     /** A disk that hesitates now and then keeps up. */
     @Test
     void roundsThatAreLargeNowAndThenChangeNothing() {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         Random random = new Random(seed);
         int large = 0;
         for (int round = 0; round < 10_000; round++) {

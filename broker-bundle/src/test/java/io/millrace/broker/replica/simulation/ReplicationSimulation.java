@@ -1,5 +1,6 @@
 package io.millrace.broker.replica.simulation;
 
+import io.millrace.testing.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public final class ReplicationSimulation {
             System.out.println(violation.map(Throwable::getMessage).orElse("all is well"));
             return;
         }
-        long first = Long.getLong("seed", System.nanoTime() >>> 1);
+        long first = Seed.get();
         int found = 0;
         long began = System.nanoTime();
         for (long seed = first; seed < first + Integer.parseInt(arguments[0]); seed++) {

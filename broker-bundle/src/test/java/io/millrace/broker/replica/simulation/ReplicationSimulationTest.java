@@ -2,10 +2,13 @@ package io.millrace.broker.replica.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,12 +16,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Clusters in all kinds of trouble, another one for each seed. {@code -Dseeds=100000} plays more of them, {@code -Dseed=N} begins with that one.
  */
+@Tag(Suite.SEEDED)
 class ReplicationSimulationTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 1_000);
+    private static final int SEEDS = Seed.count(1_000);
     private static final int LAST_EVENTS = 80;
 
-    private final long first = Long.getLong("seed", System.nanoTime() >>> 1);
+    private final long first = Seed.get();
 
     @Test
     void whatIsAcknowledgedStaysAndReplicasBecomeEqual() {

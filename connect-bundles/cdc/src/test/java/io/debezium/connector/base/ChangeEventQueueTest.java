@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.debezium.pipeline.Sizeable;
 import io.debezium.util.LoggingContext;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +16,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A queue that waits in vain does so for ten minutes. */
 @Timeout(30)
+@Tag(Suite.SEEDED)
 class ChangeEventQueueTest {
 
     private record Event(int producer, int number) implements Sizeable {
@@ -57,7 +61,7 @@ class ChangeEventQueueTest {
 
     @Test
     void everyEventComesOnceAndInTheOrderOfItsProducerHoweverSmallTheQueueIs() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {
             int producers = 1 + random.nextInt(3);

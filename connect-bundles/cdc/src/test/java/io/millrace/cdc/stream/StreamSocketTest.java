@@ -3,6 +3,8 @@ package io.millrace.cdc.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,10 +18,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
+@Tag(Suite.SEEDED)
 class StreamSocketTest {
 
     private static final int FOR_EVER = 600_000;
@@ -71,7 +75,7 @@ class StreamSocketTest {
 
     @Test
     void bytesStayInOrderWhoeverWaitsAndReads() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         byte[] sent = new byte[200_000];
         new Random(seed).nextBytes(sent);
         threads.submit(() -> {

@@ -2,13 +2,17 @@ package io.millrace.connect.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class OffsetTableTest {
 
     private static final Map<String, Object> FILE = Map.of("file", "f");
@@ -24,7 +28,7 @@ class OffsetTableTest {
             told.add(() -> table.tell("c", FILE, at % 7 == 6 ? null : Map.of("at", (int) at), at));
             told.add(() -> table.tell("c", FILE, at % 7 == 6 ? null : Map.of("at", at), at));
         }
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         System.out.println("order of offsets: seed " + seed);
         Collections.shuffle(told, new Random(seed));
         told.forEach(Runnable::run);

@@ -2,6 +2,8 @@ package io.millrace.connect.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,8 +18,10 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class UnstableTailTest {
 
     private static final short EPOCH = 0;
@@ -109,7 +113,7 @@ class UnstableTailTest {
 
     @Test
     void asANaiveReaderSeesIt() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seed.get();
         System.out.println("unstable tail: seed " + seed);
         Random random = new Random(seed);
         for (int run = 0; run < 300; run++) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.kernel.plugin.PluginJar;
 import io.millrace.kernel.plugin.sample.Greeting;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +18,14 @@ import java.util.jar.JarFile;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag(Suite.SEEDED)
 class PluginArchiveTest {
 
     private static final WrapImports NOTHING = new WrapImports(Map.of(), Set.of(), Map.of(), Map.of(), Map.of(), Set.of());
@@ -104,7 +108,7 @@ class PluginArchiveTest {
 
     @Test
     void noiseNeverGetsThrough() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Seed.get();
         Random random = new Random(seed);
         for (int i = 0; i < 200; i++) {
             byte[] noise = new byte[random.nextInt(3000)];

@@ -2,11 +2,15 @@ package io.millrace.kernel.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class SessionsTest {
 
     private static final long IDLE = 1_000;
@@ -14,7 +18,7 @@ class SessionsTest {
     /** Against what one would write down of each: whoever is found was there, and there are never many. */
     @Test
     void aSessionIsGoodAsLongAsItIsUsed() {
-        long seed = new Random().nextLong();
+        long seed = Seed.get();
         Random random = new Random(seed);
         Sessions sessions = new Sessions(IDLE, random);
         List<String> secrets = new ArrayList<>();

@@ -3,6 +3,8 @@ package io.millrace.remote.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.cluster.SharedWork.Part;
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,11 +15,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes come, die and are slow to end what they do; work is added, changed and removed. */
+@Tag(Suite.SEEDED)
 class SharingTest {
 
     private static final int STEPS = 300;
@@ -42,7 +46,7 @@ class SharingTest {
     private int names;
 
     private static List<Long> seeds() {
-        long first = Long.getLong("millrace.seed", System.nanoTime());
+        long first = Seed.get();
         return IntStream.range(0, 100).mapToObj(i -> first + i).toList();
     }
 

@@ -1,0 +1,25 @@
+package io.millrace.testing;
+
+/**
+ * JUnit tags. A test with one of the first four runs in the Maven profile of that name, and not in the gate
+ * ({@code ./mvnw verify}).
+ */
+public final class Suite {
+
+    /** Repeated kills, power loss, full disks and cut connections under load. */
+    public static final String FAULTS = "faults";
+
+    /** Other people's clients, plugins, servers and package managers, and the examples in the docs. */
+    public static final String COMPAT = "compat";
+
+    /** Asserts on wall-clock time or measures throughput; runs with nothing beside it. */
+    public static final String TIMING = "timing";
+
+    /** Coverage-guided fuzzing, which no seed makes repeatable. */
+    public static final String SEARCH = "search";
+
+    /** Runs in the gate with the fixed {@link Seed}, and again in the search suite with a new one. */
+    public static final String SEEDED = "seeded";
+
+    private Suite() {}
+}
