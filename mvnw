@@ -32,6 +32,12 @@
 set -euf
 [ "${MVNW_VERBOSE-}" != debug ] || set -x
 
+# Millrace: run Maven on a JDK 25, so that javac stays warm inside it instead of being forked for every module.
+# Without one, find-jdk says how to get it, and Maven's toolchains may still know of one.
+if jdk=$(sh "$(dirname "$0")/distribution/assembly/src/main/millrace/bin/millrace" find-jdk); then
+  export JAVA_HOME="$jdk" MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 ${MAVEN_OPTS-}"
+fi
+
 # OS specific support.
 native_path() { printf %s\\n "$1"; }
 case "$(uname)" in
