@@ -1,0 +1,35 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: ${{ matrix.suite }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ matrix.suite == 'gate' && 30 || 120 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # The gate for every change; everything at night and on request.
+        suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["gate"]' || '["gate", "faults", "compat", "timing", "search"]') }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - if: matrix.suite == 'compat'
+        uses: mamba-org/setup-micromamba@v2
+      # As root, for the tests that mount disks and create networks. Nodes under test look for their JDK on PATH.
+      - run: sudo -H env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${{ matrix.suite }}
