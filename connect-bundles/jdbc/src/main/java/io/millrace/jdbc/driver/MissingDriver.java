@@ -7,7 +7,7 @@ final class MissingDriver {
 
     /** Where Maven's repositories have the drivers, by what stands behind {@code jdbc:}. */
     private static final Map<String, String> DRIVERS = Map.ofEntries(
-            Map.entry("mariadb", "org.mariadb.jdbc:mariadb-java-client:3.5.6"),
+            Map.entry("mariadb", "org.mariadb.jdbc:mariadb-java-client:3.5.11"),
             Map.entry("mysql", "com.mysql:mysql-connector-j:9.4.0"),
             Map.entry("sqlite", "org.xerial:sqlite-jdbc:3.53.4.0"),
             Map.entry("h2", "com.h2database:h2:2.3.232"),
