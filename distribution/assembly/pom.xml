@@ -291,6 +291,33 @@
             </configuration>
           </execution>
           <execution>
+            <!-- These jars are nested in bundles or unpacked into them; licenses.xml reads their notices here. -->
+            <id>license-sources</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/license-sources</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.module</groupId><artifactId>jackson-module-blackbird</artifactId>
+                  <version>${jackson.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.maven</groupId><artifactId>maven-artifact</artifactId>
+                  <version>${maven.artifact.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId>
+                  <version>${kafka.wire.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId>
+                  <version>${micrometer.version}</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <id>plugins</id>
             <phase>prepare-package</phase>
             <goals><goal>copy</goal></goals>
@@ -341,6 +368,19 @@
         <!-- Records what the launcher's start loads, for the JVM that is at hand; a start without it is slower and nothing else. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <execution>
+            <id>licenses</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <ant antfile="${project.basedir}/src/main/ant/licenses.xml">
+                  <property name="home" value="${folder}"/>
+                  <property name="sources" value="${project.build.directory}/license-sources"/>
+                </ant>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>executable</id>
             <phase>package</phase>

@@ -4,6 +4,7 @@
 FROM eclipse-temurin:25-jre
 RUN useradd --system --user-group --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin millrace \
     && install -d -o millrace -g millrace /var/lib/millrace
+# The whole directory: LICENSE, NOTICE and licenses/ must accompany the libraries.
 COPY . /opt/millrace
 # A start that was recorded elsewhere fits no other JVM.
 RUN ln -s /opt/millrace/bin/millrace /usr/local/bin/millrace && rm -rf /opt/millrace/cache && millrace record-start
