@@ -1,6 +1,7 @@
 package io.millrace.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.testing.Suite;
 import java.io.IOException;
@@ -107,6 +108,27 @@ class DebianPackageIT {
             assertThat(machine.run("apt purge -y millrace")).contains("The records in /var/lib/millrace are kept");
             assertThat(machine.run("ls /var/lib/millrace")).isNotEmpty();
             assertThat(machine.run("find /etc /usr /var/lib/systemd -name '*millrace*'")).isEmpty();
+        }
+    }
+
+    @Test
+    void thePackageCarriesTheLicensesOfWhatItContains() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "the package is not built: there is no dpkg-deb");
+        List<String> extract = List.of("dpkg-deb", "--extract", build().toString(), folder.toString());
+        Result extracted = Result.of(Duration.ofMinutes(2), extract, Map.of());
+        assertThat(extracted.exitCode()).as(extracted.output()).isZero();
+
+        Path doc = folder.resolve("usr/share/doc/millrace");
+        String copyright = Files.readString(doc.resolve("copyright"));
+        assertThat(copyright).contains("/usr/share/common-licenses/Apache-2.0");
+        for (String name : LicenseIndex.licenseFiles(Millrace.home())) {
+            Path assembled = Millrace.home().resolve(name);
+            assertThat(folder.resolve("usr/share/millrace").resolve(name)).hasSameBinaryContentAs(assembled);
+            assertThat(doc.resolve(name)).hasSameBinaryContentAs(assembled);
+            // Debian's policy has packages refer to the system's copy of the Apache License.
+            if (!name.equals("LICENSE")) {
+                assertThat(copyright.contains(Files.readString(assembled))).as("copyright contains " + name).isTrue();
+            }
         }
     }
 }
