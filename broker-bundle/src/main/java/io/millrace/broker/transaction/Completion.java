@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -27,6 +28,7 @@ final class Completion {
     private final Supplier<Shard<TransactionShard>> keeper;
     private final Markers markers;
     private final CountDownLatch stopping;
+    private final Consumer<TopicPartition> rejected;
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Set<TopicPartition> left;
     private volatile boolean complete;
@@ -35,11 +37,12 @@ final class Completion {
     private Shard<TransactionShard> shard;
 
     /** @param keeper of the transaction; @param stopping is down when the node stops */
-    Completion(Transaction prepared, Supplier<Shard<TransactionShard>> keeper, Markers markers, CountDownLatch stopping) {
+    Completion(Transaction prepared, Supplier<Shard<TransactionShard>> keeper, Markers markers, CountDownLatch stopping, Consumer<TopicPartition> rejected) {
         this.prepared = prepared;
         this.keeper = keeper;
         this.markers = markers;
         this.stopping = stopping;
+        this.rejected = rejected;
         this.left = new HashSet<>(prepared.partitions());
     }
 
@@ -55,7 +58,7 @@ final class Completion {
 
     /** To be asked at its end. @return the one that has to go on in its place, not yet started; or null */
     Completion successor() {
-        return askedAgain && !complete && stopping.getCount() > 0 ? new Completion(prepared, keeper, markers, stopping) : null;
+        return askedAgain && !complete && stopping.getCount() > 0 ? new Completion(prepared, keeper, markers, stopping, _ -> { }) : null;
     }
 
     private static boolean isSame(Transaction one, Transaction other) {
@@ -147,6 +150,7 @@ final class Completion {
         shard.awaitDurable();
         boolean commit = prepared.state() == Transaction.State.PREPARE_COMMIT;
         Map<TopicPartition, Errors> results = markers.write(left, prepared.producerId(), prepared.epoch(), commit, shard.epoch(), prepared.clientVersion());
+        left.stream().filter(partition -> results.get(partition) == Errors.INVALID_PRODUCER_EPOCH).forEach(rejected);
         left.removeIf(partition -> Markers.isDone(results.get(partition)));
         if (!left.isEmpty()) {
             return false;

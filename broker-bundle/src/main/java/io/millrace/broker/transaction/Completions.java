@@ -4,7 +4,9 @@ import io.millrace.broker.coordinator.Shard;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 
 /** The transactions under way from prepared to complete, at most one of each transactional id. Thread-safe. */
 final class Completions {
@@ -34,24 +36,25 @@ final class Completions {
     }
 
     /**
+     * @param rejected gets each partition that rejects the marker for its producer epoch, before the completion ends
      * @return completes the transaction on the thread that runs it, which must be, whatever happens; null if it is on its way already: there is one for
      *         each, so that no marker of it comes when the next transaction has begun
      */
-    Runnable register(Transaction prepared) {
-        Completion completion = registered(prepared);
+    Runnable register(Transaction prepared, Consumer<TopicPartition> rejected) {
+        Completion completion = registered(prepared, rejected);
         return completion == null ? null : () -> completion.startHere(() -> ended(prepared.id(), completion));
     }
 
     /** On a thread of its own, unless it is on its way already. */
     void start(Transaction prepared) {
-        Completion completion = registered(prepared);
+        Completion completion = registered(prepared, _ -> { });
         if (completion != null) {
             completion.start(() -> ended(prepared.id(), completion));
         }
     }
 
-    private Completion registered(Transaction prepared) {
-        Completion made = new Completion(prepared, () -> keepers.apply(prepared.id()), markers, stopping);
+    private Completion registered(Transaction prepared, Consumer<TopicPartition> rejected) {
+        Completion made = new Completion(prepared, () -> keepers.apply(prepared.id()), markers, stopping, rejected);
         return underWay.compute(prepared.id(), (_, current) -> current != null && current.isOf(prepared) ? current.askedAgain() : made) == made ? made : null;
     }
 

@@ -2,6 +2,7 @@ package io.millrace.broker.transaction;
 
 import io.millrace.broker.coordinator.Decided;
 import io.millrace.broker.request.Answer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
@@ -10,8 +11,13 @@ import org.apache.kafka.common.requests.AbstractResponse;
  *
  * @param decided    the end, among others
  * @param completion brings the transaction to its end, or waits for that
+ * @param outcome    makes the response, which the completion may turn into an error
  */
-record Ending(Decided decided, Runnable completion, AbstractResponse response) implements Answer {
+record Ending(Decided decided, Runnable completion, Supplier<AbstractResponse> outcome) implements Answer {
+
+    AbstractResponse response() {
+        return outcome.get();
+    }
 
     @Override
     public When begin(Runnable ready) {
@@ -23,6 +29,6 @@ record Ending(Decided decided, Runnable completion, AbstractResponse response) i
         completion.run();
         // A completion also ends when its decision was lost with the leadership: only the log tells whether the decision stands.
         decided.awaitDurable();
-        return response;
+        return response();
     }
 }

@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -150,8 +151,9 @@ public final class TransactionCoordinator implements AutoCloseable {
             } else if (client == Client.ADDS_BY_WRITING) {
                 Joined joined = add(id, producer, entering, 2);
                 results = same(entering, joined.error());
-                if (partitions.hasSuccessors()) {
-                    // Other nodes may get the records and not the coordinator's: then nobody would end the transaction there.
+                if (partitions.hasSuccessors() || keepsEpoch(id)) {
+                    // Other nodes may get the records and not the coordinator's: then nobody would end the transaction there. Nor could
+                    // LostJoins assign records to a transaction whose epoch is also that of the one before.
                     awaitDurable(joined.decided());
                 } else {
                     decided = joined.decided();
@@ -165,6 +167,11 @@ public final class TransactionCoordinator implements AutoCloseable {
         Map<TopicPartition, Errors> told = new HashMap<>();
         results.forEach((partition, error) -> told.put(partition, told(error, client)));
         return new Entry(told, decided);
+    }
+
+    private boolean keepsEpoch(String id) {
+        Transaction transaction = shards.of(id).decide((state, _) -> state.transaction(id));
+        return transaction != null && transaction.clientVersion() < 2;
     }
 
     private static Map<TopicPartition, Errors> same(Collection<TopicPartition> entering, Errors error) {
@@ -233,12 +240,22 @@ public final class TransactionCoordinator implements AutoCloseable {
         Shard<TransactionShard> shard = shards.of(id);
         long unused = producer.epoch() >= Transaction.LAST_EPOCH ? producerIds.next() : Transaction.NONE;
         AtomicReference<Runnable> own = new AtomicReference<>();
+        AtomicBoolean commitLost = new AtomicBoolean();
         End end;
         try {
             end = shard.run((state, journal) -> {
+                // After a retry or a failover, a rejected marker may be the duplicate of one that was written.
+                Transaction before = state.transaction(id);
+                boolean firstCommit = commit && before != null && before.state() == Transaction.State.ONGOING;
                 End ending = state.end(id, producer, commit, clientVersion, unused, journal);
                 if (ending.prepared() != null) {
-                    own.set(completions.register(ending.prepared()));
+                    own.set(completions.register(ending.prepared(), partition -> {
+                        if (firstCommit) {
+                            LOG.error("commit of transaction {} failed: {} rejected its marker, because it has a newer producer epoch; "
+                                    + "the other partitions are committed", id, partition);
+                            commitLost.set(true);
+                        }
+                    }));
                 }
                 return ending;
             });
@@ -256,7 +273,7 @@ public final class TransactionCoordinator implements AutoCloseable {
             if (end.prepared() != null) {
                 completions.await(id);
             }
-        }, response.apply(end));
+        }, () -> response.apply(commitLost.get() ? new End(Errors.INVALID_TXN_STATE, Producer.NONE, null) : end));
     }
 
     private static void awaitDurable(Shard<?> shard) {

@@ -205,7 +205,9 @@ final class TransactionShard implements StateMachine {
         }
         Set<TopicPartition> all = new HashSet<>(ongoing ? current.partitions() : Set.of());
         all.addAll(partitions);
-        store(current.by(Math.max(clientVersion, ongoing ? current.clientVersion() : 0), current.timeoutMs())
+        // Once an epoch has been used with the old protocol, it may span several transactions, whatever version adds partitions.
+        int protocol = current.state() == State.EMPTY ? clientVersion : Math.min(clientVersion, current.clientVersion());
+        store(current.by(protocol, current.timeoutMs())
                 .as(State.ONGOING, all, journal.now(), ongoing ? current.startedAt() : journal.now()), journal);
         return Errors.NONE;
     }
@@ -244,7 +246,8 @@ final class TransactionShard implements StateMachine {
             return new End(error, Producer.NONE, null);
         }
         return switch (current.state()) {
-            case ONGOING -> new End(Errors.NONE, producer, prepare(current, commit, journal));
+            // EndTxn decides the markers' protocol, whatever version added the partitions: these carry the unchanged epoch.
+            case ONGOING -> new End(Errors.NONE, producer, prepare(current.by(0, current.timeoutMs()), commit, journal));
             case PREPARE_COMMIT, PREPARE_ABORT -> repeated(current, commit, State.PREPARE_COMMIT);
             case COMPLETE_COMMIT, COMPLETE_ABORT -> repeated(current, commit, State.COMPLETE_COMMIT);
             case EMPTY -> new End(Errors.INVALID_TXN_STATE, Producer.NONE, null);
