@@ -8,8 +8,10 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.broker.cluster.Cluster;
 import io.millrace.broker.cluster.Joining;
+import io.millrace.broker.cluster.Membership;
 import io.millrace.broker.cluster.NodeClients;
 import io.millrace.broker.cluster.Place;
+import io.millrace.broker.cluster.UnreportedLoss;
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.control.Registration.Kept;
 import io.millrace.broker.coordinator.CoordinatorSettings;
@@ -121,11 +123,13 @@ public final class BrokerServer implements Broker, AutoCloseable {
             HostPort told = BrokerConfig.advertised(clients.getFirst(), listener.address());
             Node self = new Node(folder.nodeId(), told.host(), told.port());
             String last = Cluster.lastAddress(folder.quorum());
+            UnreportedLoss loss = new UnreportedLoss(folder.quorum().getParent());
+            Kept kept = last == null ? kept(store) : loss.record(kept(store));
             checkAlone(security, Optional.ofNullable(last).map(_ -> "data folder " + config.data().toAbsolutePath() + " is of a node of several"));
             PeerServer peers = opened(parts, PeerServer.bind(config.listenForNodes(listener.address(), last, security.nodes().isClosed())));
             HostPort toNodes = config.toldToNodes(peers.address(), told);
             Place place = new Place(folder.clusterId(), self.id(), folder.quorum(), addresses(clients, outer), toNodes.toString(), dirs.registry()::ids,
-                    () -> kept(store), security.nodes());
+                    () -> kept, security.nodes());
             ClusterMetadata metadata;
             Cluster cluster;
             checkJoin(config, folder, joining.get() != null || last != null);
@@ -136,7 +140,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     ClusterMetadata.refuseFormerReleases(folder.metadataJournal());
                 }
                 peers.accept(cluster, security.nodes());
+                if (joining.get() == null && !cluster.knowsMembers()) {
+                    // The first attempt was refused, or interrupted.
+                    config.join().ifPresent(join -> joining.set(Joining.ask(join, security.nodes())));
+                }
                 cluster.enter(joining.get() == null ? List.of() : joining.get().seeds());
+                loss.reported();
             } else {
                 metadata = opened(parts, ClusterMetadata.open(folder.clusterId(), self, folder.metadataJournal(), store, settings));
                 cluster = opened(parts, Cluster.alone(place, metadata));
@@ -212,6 +221,9 @@ public final class BrokerServer implements Broker, AutoCloseable {
     }
 
     private static void checkJoin(BrokerConfig config, DataFolder folder, boolean several) {
+        if (!several) {
+            Membership.requireNone(folder.quorum(), folder.clusterId());
+        }
         if (!several && folder.isJoined()) {
             throw new IllegalStateException("data folder " + config.data().toAbsolutePath() + " was to join cluster " + folder.clusterId()
                     + ", which was cut off before it had anything; remove it and start again with --join");

@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.control.PartitionInvariants;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ImageChangedException;
 import io.millrace.broker.metadata.Images;
@@ -43,6 +44,10 @@ final class AgreedImages implements Images, Machine {
     record Agreed(ClusterImage image, long version) {
     }
 
+    /** @param deleted topics that this node may have had before its start, and that were deleted since */
+    record Replayed(Agreed agreed, Set<Uuid> deleted) {
+    }
+
     private record Change(Agreed before, Agreed after, List<MetadataRecord> records) {
     }
 
@@ -51,7 +56,10 @@ final class AgreedImages implements Images, Machine {
     private final LinkedBlockingQueue<Change> changes = new LinkedBlockingQueue<>();
     private volatile Agreed agreed = new Agreed(ClusterImage.EMPTY, 0);
     private volatile Quorum quorum;
-    /** Guarded by the monitor. */
+    private volatile IllegalStateException unreadable;
+    /** Guarded by the monitor, as are the following. */
+    private final Set<Uuid> deleted = new HashSet<>();
+    private boolean queueing;
     private long followed;
     private boolean closed;
 
@@ -66,27 +74,13 @@ final class AgreedImages implements Images, Machine {
         quorum = by;
     }
 
-    /** Which topics this node knew, from before its start, and others have deleted since. To be asked before {@link #follow}. */
-    Set<Uuid> deletedBefore(Agreed known) {
-        Set<Uuid> deleted = new HashSet<>();
-        for (Change change : changes) {
-            if (change.after.version > known.version) {
-                break;
-            }
-            if (change.records == null) {
-                change.before.image.topics().stream().map(TopicImage::id).filter(id -> change.after.image.topic(id).isEmpty()).forEach(deleted::add);
-            } else {
-                change.records.forEach(record -> {
-                    if (record instanceof MetadataRecord.TopicDeleted deletion) {
-                        deleted.add(deletion.id());
-                    }
-                });
-            }
-        }
-        return deleted;
+    /** Ends the replay of the start: later changes are queued for {@link #follow}. */
+    synchronized Replayed endReplay() {
+        queueing = true;
+        return new Replayed(agreed, Set.copyOf(deleted));
     }
 
-    /** Has the follower told of changes, beginning after this image, which it knows. */
+    /** Has the follower told of changes, beginning after the image of {@link #endReplay}, which it knows. */
     void follow(Agreed known) {
         followed(known.version);
         Thread.ofVirtual().name("metadata").start(() -> {
@@ -166,7 +160,7 @@ final class AgreedImages implements Images, Machine {
 
     /** @return whether they are in force; false if the image had changed */
     CompletableFuture<Boolean> propose(Agreed decidedBy, List<MetadataRecord> records) {
-        return quorum.propose(MetadataBytes.of(decidedBy.version, records), LONGEST);
+        return quorum.propose(MetadataBytes.of(decidedBy.version, PartitionInvariants.enforce(decidedBy.image, records)), LONGEST);
     }
 
     @Override
@@ -175,19 +169,51 @@ final class AgreedImages implements Images, Machine {
         if (MetadataBytes.version(entry) != now.version) {
             return false;
         }
-        List<MetadataRecord> records;
+        List<MetadataRecord> records = decode(entry);
         Agreed next;
         try {
-            records = MetadataBytes.records(entry);
             next = new Agreed(now.image.with(records), index);
         } catch (IllegalStateException wrong) {
             // Everywhere alike, so that all go on with the same image.
             LOG.error("a change of the metadata is left out: {}", wrong.getMessage(), wrong);
             return false;
         }
-        agreed = next;
-        changes.add(new Change(now, next, records));
+        publish(new Change(now, next, records));
         return true;
+    }
+
+    /** Other nodes may be able to read what this one cannot, so skipping it would let the images diverge: the exception ends the quorum here. */
+    private List<MetadataRecord> decode(byte[] bytes) {
+        try {
+            return MetadataBytes.records(bytes);
+        } catch (IllegalStateException e) {
+            unreadable = e;
+            throw e;
+        }
+    }
+
+    /** @throws IllegalStateException if this node has stopped applying the metadata, because it cannot read a record */
+    void requireReadable() {
+        IllegalStateException cause = unreadable;
+        if (cause != null) {
+            throw new IllegalStateException(cause.getMessage(), cause);
+        }
+    }
+
+    /** During the replay at a start only the newest image is kept, since each holds a copy of the topics' map. */
+    private synchronized void publish(Change change) {
+        agreed = change.after;
+        if (queueing) {
+            changes.add(change);
+        } else if (change.records == null) {
+            change.before.image.topics().stream().map(TopicImage::id).filter(id -> change.after.image.topic(id).isEmpty()).forEach(deleted::add);
+        } else {
+            for (MetadataRecord record : change.records) {
+                if (record instanceof MetadataRecord.TopicDeleted deletion) {
+                    deleted.add(deletion.id());
+                }
+            }
+        }
     }
 
     @Override
@@ -198,9 +224,8 @@ final class AgreedImages implements Images, Machine {
     @Override
     public void restore(long index, byte[] snapshot) {
         Agreed now = agreed;
-        Agreed next = new Agreed(ClusterImage.EMPTY.with(MetadataBytes.records(snapshot)), MetadataBytes.version(snapshot));
-        agreed = next;
-        changes.add(new Change(now, next, null));
+        Agreed next = new Agreed(ClusterImage.EMPTY.with(decode(snapshot)), MetadataBytes.version(snapshot));
+        publish(new Change(now, next, null));
     }
 
     @Override

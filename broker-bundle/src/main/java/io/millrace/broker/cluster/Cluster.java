@@ -1,6 +1,6 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.broker.cluster.AgreedImages.Agreed;
+import io.millrace.broker.cluster.AgreedImages.Replayed;
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.Registration;
 import io.millrace.broker.metadata.ClusterMetadata;
@@ -92,7 +92,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         Member self = Quorum.self(place.quorum()).map(known -> new Member(place.node(), known.id(), place.peers(), known.votes()))
                 .orElseGet(() -> new Member(place.node(), Uuid.randomUuid(), place.peers(), false));
         cluster.member = self;
-        cluster.node = new ClusterNode(place, metadata.follower(), cluster::leaseChanged,
+        cluster.node = new ClusterNode(place, metadata, cluster::leaseChanged,
                 (machine, link) -> isThere ? Quorum.open(place.quorum(), self, machine, link) : Quorum.join(place.quorum(), self, machine, link));
         return cluster;
     }
@@ -106,9 +106,10 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     public void enter(List<String> seeds) {
         try {
             node.register(this::arrival, seeds);
-            Agreed known = node.images().agreed();
-            metadata.begin(node.shared(), known.image(), node.images().deletedBefore(known));
-            node.images().follow(known);
+            Membership.record(place.quorum());
+            Replayed replayed = node.images().endReplay();
+            metadata.begin(node.shared(), replayed.agreed().image(), replayed.deleted());
+            node.images().follow(replayed.agreed());
             node.lease().keep();
         } catch (RefusedException refused) {
             throw new IllegalStateException("the cluster does not let this node in: " + refused.getMessage(), refused);
@@ -116,6 +117,11 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the start was interrupted", stopped);
         }
+    }
+
+    /** Whether it has the address of any other node; not so if its first attempt to join was refused. */
+    public boolean knowsMembers() {
+        return !node.quorum().members().isEmpty();
     }
 
     private Arrival arrival(long previousEpoch) {
@@ -128,9 +134,9 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         if (node == null) {
             Member self = new Member(place.node(), Uuid.randomUuid(), place.peers(), true);
             metadata.share(records -> {
-                ClusterNode founded = new ClusterNode(place, metadata.follower(), this::leaseChanged,
+                ClusterNode founded = new ClusterNode(place, metadata, this::leaseChanged,
                         (machine, link) -> Quorum.found(place.quorum(), self, MetadataBytes.of(0, records), machine, link));
-                founded.images().follow(founded.images().agreed());
+                founded.images().follow(founded.images().endReplay().agreed());
                 founded.lease().begin();
                 member = self;
                 node = founded;
@@ -138,6 +144,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             }, new MetadataRecord.NodeRegistered(place.node(), 1, incarnation, place.clients(), null, place.logDirs().get(), Place.FEATURES),
                     kept.get());
             node.lease().keep();
+            Membership.record(place.quorum());
             LOG.info("this node is not alone any more: others can join cluster {}", place.clusterId());
         }
         return node;

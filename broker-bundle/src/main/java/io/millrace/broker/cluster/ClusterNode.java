@@ -2,8 +2,9 @@ package io.millrace.broker.cluster;
 
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.LeaseTimes;
+import io.millrace.broker.control.UncleanElection;
+import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.ClusterMetadata.Shared;
-import io.millrace.broker.metadata.Images;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.peer.Call;
 import io.millrace.broker.peer.Hello;
@@ -66,18 +67,19 @@ final class ClusterNode implements AutoCloseable {
     private volatile Controlling told;
 
     /**
-     * @param follower     follows the metadata once it is told where to begin
+     * @param metadata     follows the changes once it is told where to begin
      * @param leaseChanged run when this node has a lease, or has none any more
      */
-    ClusterNode(Place place, Images.Follower follower, Runnable leaseChanged, Opening opening) {
+    ClusterNode(Place place, ClusterMetadata metadata, Runnable leaseChanged, Opening opening) {
         this.clusterId = place.clusterId();
         this.self = place.node();
         this.recognition = place.recognition();
         this.links = new PeerLinks(() -> hello(Hello.Purpose.CALLS), recognition);
-        this.images = new AgreedImages(follower, (_, _, leads) -> led(leads));
+        this.images = new AgreedImages(metadata.follower(), (_, _, leads) -> led(leads));
         this.quorum = opening.open(images, (to, message) -> links.tell(to.address(), Call.QUORUM, message));
         images.changeBy(quorum);
-        this.controlling = new Controlling(self, images, quorum, TIMES, this::isGone);
+        this.controlling = new Controlling(self, images, quorum, TIMES, this::isGone,
+                image -> Boolean.parseBoolean(metadata.settingsBy(image).value(UncleanElection.ENABLE).strip()));
         this.lease = new Lease(this::beat, TIMES, leaseChanged);
         this.replicas = new Replicas(self, images, node -> call(node, Hello.Purpose.REPLICATION));
         told = controlling;
@@ -152,6 +154,7 @@ final class ClusterNode implements AutoCloseable {
         long told = began;
         Arrival arrival = arrivals.apply(epoch());
         while (!isRegistered(arrival)) {
+            images.requireReadable();
             try {
                 ByteBuffer answer = ask(seeds, Call.REGISTER, arrival.bytes(), REGISTER_MILLIS);
                 // After the epoch.

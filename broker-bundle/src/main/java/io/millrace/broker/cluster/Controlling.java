@@ -9,6 +9,8 @@ import io.millrace.broker.control.LeaseTimes;
 import io.millrace.broker.control.PreferredLeaders;
 import io.millrace.broker.control.Reassignment;
 import io.millrace.broker.control.Registration;
+import io.millrace.broker.control.UncleanElection;
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.peer.RefusedException;
@@ -40,6 +42,7 @@ final class Controlling implements AutoCloseable {
     private final Quorum quorum;
     private final LeaseTimes times;
     private final Predicate<NodeImage> isGone;
+    private final Predicate<ClusterImage> uncleanByDefault;
     /** Null as long as another node controls. Changed under the monitor, which guards what follows. */
     private volatile Controller controller;
     private Agreed known;
@@ -52,12 +55,13 @@ final class Controlling implements AutoCloseable {
     private volatile boolean closed;
 
     /** @param isGone whether it is sure that a node's process is dead, since nobody listens there; may take a moment */
-    Controlling(int self, AgreedImages images, Quorum quorum, LeaseTimes times, Predicate<NodeImage> isGone) {
+    Controlling(int self, AgreedImages images, Quorum quorum, LeaseTimes times, Predicate<NodeImage> isGone, Predicate<ClusterImage> uncleanByDefault) {
         this.self = self;
         this.images = images;
         this.quorum = quorum;
         this.times = times;
         this.isGone = isGone;
+        this.uncleanByDefault = uncleanByDefault;
         Thread.ofVirtual().name("controller").start(this::work);
     }
 
@@ -143,9 +147,11 @@ final class Controlling implements AutoCloseable {
     private void grow() {
         Agreed newest = images.agreed();
         if (newest != grown) {
+            decide((deciding, _) -> new Decision(Errors.NONE, UncleanElection.configured(deciding.image(), uncleanByDefault.test(deciding.image()))));
             decide((deciding, _) -> new Decision(Errors.NONE, Growth.next(deciding.image())));
             decide((deciding, _) -> new Decision(Errors.NONE, Reassignment.completed(deciding.image())));
-            grown = images.agreed();
+            // A change that came during these decisions has not been looked at.
+            grown = newest;
             quietSince = now();
         } else if (now() - quietSince > QUIET_MILLIS) {
             // Not while nodes come and go: each change of a leader has clients look for it.

@@ -38,7 +38,7 @@ public final class Growth {
             for (int index = 0; index < topic.partitions() && grown.size() < AT_ONCE; index++) {
                 PartitionState state = image.partition(topic, index);
                 if (state.replicas().size() < wanted && !Reassignment.isUnderWay(state) && state.hasLeader()) {
-                    grown.add(new MetadataRecord.PartitionSet(topic.id(), index, Reassignment.begin(state, placement.grown(state.replicas(), wanted))));
+                    grown.add(new MetadataRecord.PartitionSet(topic.id(), index, Reassignment.begin(state, state.replicas(), placement.grown(state.replicas(), wanted))));
                 }
             }
         }

@@ -3,6 +3,7 @@ package io.millrace.broker.control;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.Placement;
 import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class NodeRemoval {
 
     /**
      * @throws BrokerIdNotRegisteredException if there is no such node
-     * @throws InvalidRequestException        if it runs, or is the only one that has some partition
+     * @throws InvalidRequestException        if it runs, is the only one that has some partition, or a replication factor would fall
      */
     public static List<MetadataRecord> of(ClusterImage image, int node) {
         if (image.nodes().node(node).isEmpty()) {
@@ -27,11 +28,18 @@ public final class NodeRemoval {
             throw new InvalidRequestException("node " + node + " is running; stop it first");
         }
         List<MetadataRecord> records = new ArrayList<>();
+        Placement placement = Placement.of(image);
         for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = image.partition(topic, index);
                 if (state.replicas().contains(node)) {
-                    records.add(new MetadataRecord.PartitionSet(topic.id(), index, without(state, node, topic.name() + "-" + index)));
+                    String partition = topic.name() + "-" + index;
+                    PartitionState next = without(state, node, partition);
+                    // Growth restores the replicas of the other topics, also when the next node comes later.
+                    if (!image.followsNodes(topic) && Reassignment.factor(next) < Reassignment.factor(state)) {
+                        next = replaced(next, Reassignment.factor(state), placement, partition);
+                    }
+                    records.add(new MetadataRecord.PartitionSet(topic.id(), index, next));
                 }
             }
         }
@@ -46,6 +54,19 @@ public final class NodeRemoval {
         }
         return new PartitionState(replicas, but(state.adding(), node), but(state.removing(), node), but(state.isr(), node), but(state.elr(), node), state.leader(),
                 state.leaderEpoch(), state.partitionEpoch() + 1);
+    }
+
+    /** Starts to copy the partition to another node, so that the requested replication factor holds. */
+    private static PartitionState replaced(PartitionState state, int factor, Placement placement, String partition) {
+        List<Integer> staying = state.replicas().stream().filter(node -> !state.removing().contains(node)).toList();
+        List<Integer> target = placement.grown(staying.isEmpty() ? List.of(state.leader()) : staying, factor);
+        if (target.size() < factor) {
+            throw new InvalidRequestException(partition + " has replication factor " + factor + ", and no other running node can take this replica;"
+                    + " add a node first, or reassign the partition to fewer replicas");
+        }
+        List<Integer> current = state.replicas().stream()
+                .filter(node -> !state.adding().contains(node) || state.isr().contains(node) || state.elr().contains(node)).toList();
+        return Reassignment.begin(state, current, target);
     }
 
     private static List<Integer> but(List<Integer> nodes, int gone) {

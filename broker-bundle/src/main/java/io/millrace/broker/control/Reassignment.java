@@ -20,12 +20,20 @@ public final class Reassignment {
     private Reassignment() {
     }
 
-    /** @param target the nodes that are to have the partition, the preferred leader first */
-    public static PartitionState begin(PartitionState state, List<Integer> target) {
-        // One that is under way ends where it began, as far as it is not part of the new one.
-        PartitionState before = cancelled(state);
-        List<Integer> adding = target.stream().filter(node -> !before.replicas().contains(node)).toList();
-        List<Integer> removing = before.replicas().stream().filter(node -> !target.contains(node)).toList();
+    /**
+     * Starts a reassignment. One that is under way is cancelled first.
+     *
+     * @param target the nodes that are to have the partition, the preferred leader first
+     */
+    public static PartitionState begin(ClusterImage image, TopicImage topic, int index, List<Integer> target) {
+        PartitionState state = image.partition(topic, index);
+        return begin(state, cancelled(image, topic, index).replicas(), target);
+    }
+
+    /** @param current the replicas that stay at least until the new ones are in sync */
+    static PartitionState begin(PartitionState state, List<Integer> current, List<Integer> target) {
+        List<Integer> adding = target.stream().filter(node -> !current.contains(node)).toList();
+        List<Integer> removing = current.stream().filter(node -> !target.contains(node)).toList();
         List<Integer> all = Stream.concat(target.stream(), removing.stream()).toList();
         return new PartitionState(all, adding, removing, state.isr().stream().filter(all::contains).toList(), state.elr().stream().filter(all::contains).toList(),
                 state.leader(), state.leaderEpoch(), state.partitionEpoch() + 1);
@@ -40,10 +48,20 @@ public final class Reassignment {
         return state.replicas().size() - state.removing().size();
     }
 
-    /** The partition stays where it was. Who was to come goes, unless it leads: that one stays until another one does. */
-    public static PartitionState cancelled(PartitionState state) {
-        List<Integer> stay = state.replicas().stream().filter(node -> !state.adding().contains(node) || node == state.leader()).toList();
-        return only(state, stay, state.leader(), state.leaderEpoch());
+    /**
+     * Returns the partition to its original replicas. New replicas that lead, or hold records that too few original ones have, become
+     * removing replicas: they stay until the original ones have caught up.
+     */
+    public static PartitionState cancelled(ClusterImage image, TopicImage topic, int index) {
+        PartitionState state = image.partition(topic, index);
+        List<Integer> original = state.replicas().stream().filter(node -> !state.adding().contains(node)).toList();
+        List<Integer> complete = Stream.concat(state.isr().stream(), state.elr().stream()).toList();
+        boolean needed = state.adding().contains(state.leader())
+                || original.stream().filter(complete::contains).count() < Replication.minIsr(image, topic, original.size());
+        // If no replica is known to be complete, any may have the most.
+        List<Integer> stay = state.replicas().stream()
+                .filter(node -> original.contains(node) || needed && (complete.isEmpty() || complete.contains(node))).toList();
+        return begin(state, stay, original);
     }
 
     /** What is done by now: records for partitions whose new nodes are in sync. */

@@ -1,9 +1,11 @@
 package io.millrace.broker.handler;
 
 import io.millrace.broker.control.Reassignment;
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.Replication;
 import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
@@ -60,8 +62,8 @@ final class AlterPartitionReassignments implements Handler {
             return answer.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code()).setErrorMessage("there is no partition " + topic + "-" + partition.partitionIndex());
         }
         try {
-            metadata.decide(now -> List.of(new MetadataRecord.PartitionSet(image.get().id(), partition.partitionIndex(),
-                    next(topic, partition, now.partition(image.get(), partition.partitionIndex()), anyFactor))));
+            metadata.decide(now -> records(now, now.topic(image.get().id())
+                    .orElseThrow(() -> Errors.UNKNOWN_TOPIC_OR_PARTITION.exception("topic " + topic + " was deleted")), partition, anyFactor));
             return answer;
         } catch (NothingToDo done) {
             return answer;
@@ -70,12 +72,21 @@ final class AlterPartitionReassignments implements Handler {
         }
     }
 
-    private PartitionState next(String topic, ReassignablePartition partition, PartitionState state, boolean anyFactor) {
+    private List<MetadataRecord> records(ClusterImage image, TopicImage topic, ReassignablePartition partition, boolean anyFactor) {
+        MetadataRecord set = new MetadataRecord.PartitionSet(topic.id(), partition.partitionIndex(), next(image, topic, partition, anyFactor));
+        // Otherwise the controller would add the replicas back that the operator has just removed.
+        boolean fewer = partition.replicas() != null && partition.replicas().size() < Replication.factor(image.nodes().all().size());
+        return fewer && image.followsNodes(topic) ? List.of(new MetadataRecord.ReplicationFixed(topic.id()), set) : List.of(set);
+    }
+
+    private PartitionState next(ClusterImage image, TopicImage topicImage, ReassignablePartition partition, boolean anyFactor) {
+        String topic = topicImage.name();
+        PartitionState state = image.partition(topicImage, partition.partitionIndex());
         if (partition.replicas() == null) {
             if (!Reassignment.isUnderWay(state)) {
                 throw Errors.NO_REASSIGNMENT_IN_PROGRESS.exception();
             }
-            return Reassignment.cancelled(state);
+            return Reassignment.cancelled(image, topicImage, partition.partitionIndex());
         }
         if (partition.replicas().equals(state.replicas()) && !Reassignment.isUnderWay(state)) {
             // Tools begin so a move between log folders.
@@ -86,7 +97,7 @@ final class AlterPartitionReassignments implements Handler {
             throw Errors.INVALID_REPLICATION_FACTOR.exception(topic + "-" + partition.partitionIndex() + " would have " + partition.replicas().size() + " replicas instead of "
                     + Reassignment.factor(state) + ", which the request forbids; name as many nodes, or allow the change");
         }
-        return Reassignment.begin(state, partition.replicas());
+        return Reassignment.begin(image, topicImage, partition.partitionIndex(), partition.replicas());
     }
 
     /** The partition is where it is to be. */

@@ -182,6 +182,11 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
         return follower.settings();
     }
 
+    /** As {@link #settings}, by an image that this node may not follow yet. */
+    public NodeSettings settingsBy(ClusterImage image) {
+        return follower.settingsBy(image.resources());
+    }
+
     /** The follower is told at once, and of every change from now on. */
     public void follow(SettingsFollower part) {
         follower.add(part);

@@ -13,6 +13,7 @@ public interface Machine {
      * of the first time for so long; then it is to have no effect.
      *
      * @return whether the entry was in force or refused, the same on every member; told to who proposed it
+     * @throws RuntimeException if this member cannot apply it; the member then leaves the quorum, since others may have applied it
      */
     boolean apply(long index, byte[] entry);
 

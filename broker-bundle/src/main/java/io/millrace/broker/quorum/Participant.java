@@ -64,6 +64,8 @@ final class Participant {
         this.backing = new Backing(self.id(), settings);
         begin(store);
         restore();
+        // The members are known before the quorum's thread has taken its first step.
+        view = new View(OptionalInt.empty(), view.term(), false, raft.log().members().all(), List.of());
     }
 
     private void begin(Store next) {
@@ -227,7 +229,7 @@ final class Participant {
             if (entry.kind() == Entry.Kind.DATA) {
                 Tag tag = Tag.of(entry.bytes());
                 Boolean before = answers.find(tag);
-                boolean result = before != null ? before : apply(index, Tag.content(entry.bytes()));
+                boolean result = before != null ? before : machine.apply(index, Tag.content(entry.bytes()));
                 answers.add(tag, result);
                 applied = index;
                 proposals.applied(tag, result);
@@ -245,15 +247,6 @@ final class Participant {
             machine.restore(snapshot.index(), answers.restore(snapshot.bytes()));
             applied = snapshot.index();
             proposals.lookAgain(answers, now());
-        }
-    }
-
-    private boolean apply(long index, byte[] entry) {
-        try {
-            return machine.apply(index, entry);
-        } catch (RuntimeException defect) {
-            LOG.error("entry {} could not be applied and counts as refused; if other members applied it, delete {} and let this node join anew", index, folder, defect);
-            return false;
         }
     }
 

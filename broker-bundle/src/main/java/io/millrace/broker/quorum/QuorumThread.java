@@ -72,7 +72,7 @@ final class QuorumThread implements AutoCloseable {
                 }
             }
         } catch (RuntimeException | Error defect) {
-            LOG.error("the quorum of {} has ended, restart the node", folder, defect);
+            LOG.error("this node has left the metadata quorum of {} and leads nothing until it is restarted: {}", folder, defect.toString(), defect);
             isClosed = true;
             participant.stepDown();
         } catch (InterruptedException ended) {

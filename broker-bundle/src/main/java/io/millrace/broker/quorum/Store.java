@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
  */
 final class Store implements AutoCloseable {
 
-    static final String MEND = "if other members are there, delete the folder and let this node join anew; else restore it from a copy";
+    static final String MEND = "if the other nodes are running, start this one with an empty data directory and --join; otherwise restore it from a backup";
     private static final byte VERSION = 1;
 
     private record Owned(Member self, Ballot ballot) {

@@ -3,9 +3,13 @@ package io.millrace.broker.replica;
 import io.millrace.broker.log.PartitionLog;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A partition that this node follows, in one epoch of its leader. One thread at a time takes in what the leader sends. */
 final class Followed {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Followed.class);
 
     private final PartitionId id;
     private final PartitionLog log;
@@ -59,7 +63,7 @@ final class Followed {
             case FollowerStep.Ignore _ -> {
                 return false;
             }
-            case FollowerStep.Cut(long offset) -> log.truncateTo(offset);
+            case FollowerStep.Cut(long offset) -> truncate(offset);
             case FollowerStep.BeginAt(long offset) -> log.restartAt(offset);
             case FollowerStep.Append(long startOffset, boolean journal) -> {
                 awaited = journal;
@@ -77,6 +81,14 @@ final class Followed {
         // After that, since only what is committed can be removed.
         removeBefore(start);
         return awaited;
+    }
+
+    private void truncate(long offset) {
+        if (offset < highWatermark) {
+            LOG.error("{}: truncating offsets {} to {}, which were below the high watermark: the leader of epoch {} does not have them,"
+                    + " as after an unclean leader election", log.topicPartition(), offset, highWatermark - 1, leaderEpoch);
+        }
+        log.truncateTo(offset);
     }
 
     private void removeBefore(long startOffset) {

@@ -1,11 +1,14 @@
 package io.millrace.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.cluster.AgreedImages.Agreed;
+import io.millrace.broker.cluster.AgreedImages.Replayed;
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataBytes;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.TopicImage;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,9 +48,28 @@ class AgreedImagesTest {
         index = 10;
         others.apply(index, MetadataBytes.of(0, List.of(created(KEPT), created(LATER))));
         images.restore(index, others.snapshot());
-        Agreed known = images.agreed();
+        Replayed replayed = images.endReplay();
         apply(new MetadataRecord.TopicDeleted(LATER));
-        assertThat(images.deletedBefore(known)).as("what is deleted later is heard of by following").isEqualTo(Set.of(SEEN, MISSED));
+        assertThat(replayed.deleted()).as("what is deleted later is heard of by following").isEqualTo(Set.of(SEEN, MISSED));
+    }
+
+    @Test
+    void imagesOfTheReplayAreNotRetained() {
+        apply(created(SEEN));
+        WeakReference<ClusterImage> replaced = new WeakReference<>(images.image());
+        apply(created(KEPT));
+        System.gc();
+        assertThat(replaced.get()).isNull();
+    }
+
+    @Test
+    void aRecordOfALaterReleaseStopsTheNodeInsteadOfBeingSkipped() {
+        byte[] entry = MetadataBytes.of(0, List.of(created(SEEN)));
+        // After the image's version, the number of records and the record's type.
+        int layoutVersion = Long.BYTES + Integer.BYTES + 1;
+        entry[layoutVersion] = 100;
+        assertThatThrownBy(() -> images.apply(1, entry)).hasMessageContaining("later release");
+        assertThatThrownBy(images::requireReadable).hasMessageContaining("later release");
     }
 
     @Test
@@ -60,7 +82,7 @@ class AgreedImagesTest {
             }
             told.add(after.topics().stream().filter(topic -> before.topic(topic.id()).isEmpty()).map(TopicImage::name).collect(Collectors.toSet()));
         }, (_, _, _) -> { });
-        followed.follow(followed.agreed());
+        followed.follow(followed.endReplay().agreed());
         followed.apply(1, MetadataBytes.of(0, List.of(created(SEEN))));
         followed.apply(2, MetadataBytes.of(1, List.of(created(KEPT))));
         assertThat(told.poll(20, TimeUnit.SECONDS)).containsExactly("topic-" + KEPT);

@@ -71,7 +71,7 @@ class StoreTest {
             byte[] damaged = whole.clone();
             damaged[at] ^= (byte) (1 << at % 8);
             Files.write(file, damaged);
-            assertThatThrownBy(this::open).as("a bit of byte %d", at).isInstanceOf(IOException.class).hasMessageContainingAll(file.toString(), "join anew");
+            assertThatThrownBy(this::open).as("a bit of byte %d", at).isInstanceOf(IOException.class).hasMessageContainingAll(file.toString(), "--join");
             assertThat(Files.readAllBytes(file)).isEqualTo(damaged);
         }
     }

@@ -39,7 +39,7 @@ final class Clients {
         toLeader(partition, leading -> {
             OptionalLong latest = cluster.defect == Defect.LATEST_OFFSET_TOO_EARLY ? OptionalLong.of(leading.state().highWatermark())
                     : leading.state().latestOffset();
-            if (leading.serves() && latest.isPresent()) {
+            if (leading.serves() && latest.isPresent() && !cluster.quorum.wasHandedOver(partition, leading.state().leaderEpoch())) {
                 cluster.told(partition).latest(latest.getAsLong(), atLeast, "the leader");
             }
         });

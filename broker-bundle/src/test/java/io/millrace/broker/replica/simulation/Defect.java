@@ -37,7 +37,13 @@ enum Defect {
     /** A node gets a lease again before it has heard that it lost its partitions. */
     LEASE_BEFORE_METADATA,
     /** A new leader tells consumers of the end that it happens to know. */
-    LATEST_OFFSET_TOO_EARLY;
+    LATEST_OFFSET_TOO_EARLY,
+    /** The ELR stays when {@code min.insync.replicas} is lowered. */
+    ELR_OUTLIVES_MIN_ISR,
+    /** A replica is removed without a new leader epoch, so its late progress report counts when it is added again. */
+    REPLICA_REMOVED_IN_SAME_EPOCH,
+    /** Cancelling a reassignment removes the new replicas, whoever has the records. */
+    CANCEL_DROPS_NEW_REPLICAS;
 
     /** They do harm only when several things go wrong in one order. */
     static final Set<Defect> RARE = EnumSet.of(ANY_PARTITION_EPOCH, ANY_NODE_EPOCH, FORMER_CONTROLLER_GRANTS, LEASE_BEFORE_METADATA);

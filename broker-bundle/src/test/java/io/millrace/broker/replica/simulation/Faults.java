@@ -107,7 +107,8 @@ final class Faults {
 
     /** One disk fewer than {@code min.insync.replicas} may be lost at a time (KIP-966), and nothing helps against the loss of all. */
     private boolean isSpare(Machine machine) {
-        if (cluster.minIsr() < 2 || cluster.machines.stream().anyMatch(other -> other.isNew)) {
+        // An operator may leave a single replica, or a single one in sync, at any time.
+        if (cluster.hasOperator() || cluster.minIsr() < 2 || cluster.machines.stream().anyMatch(other -> other.isNew)) {
             return false;
         }
         for (int partition = 0; partition < cluster.partitions(); partition++) {

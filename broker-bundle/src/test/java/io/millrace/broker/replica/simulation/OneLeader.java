@@ -21,7 +21,7 @@ final class OneLeader implements Invariant {
             if (before != null && before != machine.process) {
                 throw new Violation("partition " + partition + ": " + machine + " leads in epoch " + epoch + ", in which " + before.machine + " has led");
             }
-            if (leading.serves() && !machine.isPaused()) {
+            if (leading.serves() && !machine.isPaused() && !cluster.quorum.wasHandedOver(partition, epoch)) {
                 if (serving != null) {
                     throw new Violation("partition " + partition + ": both " + serving.machine + " and " + machine + " serve it");
                 }

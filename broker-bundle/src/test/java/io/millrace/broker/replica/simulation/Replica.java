@@ -19,6 +19,8 @@ final class Replica {
     final SimulatedLog log;
     private final SimulatedCluster cluster;
     private int leaderEpoch = -1;
+    /** At first it may have a log from before the start. */
+    private boolean isReplica = true;
     private Leading leading;
     private Following following;
     /** Somebody asked while the disk was busy. */
@@ -46,12 +48,29 @@ final class Replica {
     void follow(ClusterImage image) {
         image.topic(SimulatedCluster.TOPIC).ifPresent(topic -> {
             Assigned next = Assigned.of(image, topic, partition);
-            if (next.state().leaderEpoch() != leaderEpoch) {
+            boolean wasReplica = isReplica;
+            isReplica = next.state().replicas().contains(process.machine.id);
+            if (!isReplica) {
+                leave(wasReplica);
+            } else if (next.state().leaderEpoch() != leaderEpoch) {
                 become(next);
             } else if (leading != null) {
                 leading.follow(next);
             }
         });
+    }
+
+    /** A node deletes the log of a partition that is not assigned to it. */
+    private void leave(boolean wasReplica) {
+        left = leading == null ? left : leading.end();
+        leading = null;
+        following = null;
+        leaderEpoch = -1;
+        if (wasReplica) {
+            cluster.trace(process.machine.id, "deletes its log of %d", partition);
+            log.clear();
+            cluster.touch(partition);
+        }
     }
 
     private void become(Assigned next) {

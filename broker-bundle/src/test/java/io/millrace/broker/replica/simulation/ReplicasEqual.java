@@ -23,8 +23,10 @@ final class ReplicasEqual implements Invariant {
         }
         // After all were compared: what is committed by now was not when it took the place of a record that was lost.
         for (Machine machine : cluster.machines) {
-            if (machine.process != null && machine.process.replicas[partition].leading() != null) {
-                cluster.told(partition).committed(machine.process.replicas[partition].leading().state().committed());
+            Leading leading = machine.process == null ? null : machine.process.replicas[partition].leading();
+            // The last records of a leader that has handed over are compared only when its successor shows them.
+            if (leading != null && !cluster.quorum.wasHandedOver(partition, leading.state().leaderEpoch())) {
+                cluster.told(partition).committed(leading.state().committed());
             }
         }
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Plays clusters: {@code ReplicationSimulation COUNT [DEFECT]} as many seeds, from a random one on, {@code ReplicationSimulation seed SEED [DEFECT]} one
+ * Plays clusters: {@code ReplicationSimulation COUNT [DEFECT]} as many seeds, from {@code -Dseed} on, {@code ReplicationSimulation seed SEED [DEFECT]} one
  * of them, with a line of all that happens.
  */
 public final class ReplicationSimulation {

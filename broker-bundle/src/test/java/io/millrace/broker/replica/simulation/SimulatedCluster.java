@@ -1,6 +1,7 @@
 package io.millrace.broker.replica.simulation;
 
 import io.millrace.broker.control.Decision;
+import io.millrace.broker.control.Reassignment;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PartitionState;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -33,6 +35,8 @@ final class SimulatedCluster {
             new EpochsRise(), new HighWatermarkRises());
     private final Clients clients = new Clients(this);
     private final int minIsr;
+    /** Null in runs without one. */
+    private final Operator operator;
     private int touched;
     private boolean quiet = true;
 
@@ -45,6 +49,8 @@ final class SimulatedCluster {
         int partitions = 1 + random.nextInt(2);
         this.minIsr = 1 + random.nextInt(2);
         this.lagLimit = 300L + random.nextInt(1_000);
+        // With a generator of its own, so that it changes nothing in the other runs.
+        this.operator = seed % 2 == 0 ? null : new Operator(this, new Random(new SplittableRandom(seed).nextLong()));
         this.network = new Network(agenda, random, nodes);
         this.quorum = new SimulatedQuorum(this);
         for (int partition = 0; partition < partitions; partition++) {
@@ -67,10 +73,16 @@ final class SimulatedCluster {
         Faults faults = new Faults(this);
         clients.start();
         faults.start();
+        if (operator != null) {
+            operator.start();
+        }
         long end = agenda.now() + TROUBLE_MS;
         while (step(end)) { }
         traceAll("no more faults");
         faults.stop();
+        if (operator != null) {
+            operator.stop();
+        }
         quiet = true;
         network.heal();
         machines.forEach(Machine::heal);
@@ -116,7 +128,7 @@ final class SimulatedCluster {
     private boolean isConverged() {
         for (int partition = 0; partition < partitions(); partition++) {
             PartitionState state = state(partition);
-            if (!state.hasLeader() || state.isr().size() < state.replicas().size()) {
+            if (!state.hasLeader() || state.isr().size() < state.replicas().size() || Reassignment.isUnderWay(state)) {
                 return false;
             }
             SimulatedLog first = machines.get(state.leader()).logs[partition];
@@ -140,6 +152,10 @@ final class SimulatedCluster {
             }
         }
         return all.toString();
+    }
+
+    boolean hasOperator() {
+        return operator != null;
     }
 
     int minIsr() {

@@ -70,7 +70,7 @@ final class SimulatedController {
             if (records.isEmpty()) {
                 answer(request, decision);
             } else {
-                commit(request, decision, records);
+                commit(request, decision, Operator.enforced(controller.image(), records, cluster.defect));
             }
         }
     }

@@ -3,8 +3,12 @@ package io.millrace.broker.replica.simulation;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.Encoded;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
@@ -21,6 +25,7 @@ final class SimulatedQuorum {
 
     private final SimulatedCluster cluster;
     private final List<ClusterImage> images = new ArrayList<>(List.of(ClusterImage.EMPTY));
+    private final Set<List<Integer>> handedOver = new HashSet<>();
     private int term;
     private int leader = NOBODY;
     private Process leading;
@@ -124,8 +129,27 @@ final class SimulatedQuorum {
         }
     }
 
+    /**
+     * Whether that leadership was ended while its node had a lease, by a reassignment or a preferred election. The node serves until it hears of
+     * that, as in Kafka, and may return an old end offset; it cannot commit without its successor.
+     */
+    boolean wasHandedOver(int partition, int leaderEpoch) {
+        return handedOver.contains(List.of(partition, leaderEpoch));
+    }
+
+    private void noteHandovers(ClusterImage before, TopicImage topic) {
+        for (int partition = 0; partition < topic.partitions(); partition++) {
+            PartitionState state = before.partition(topic, partition);
+            if (state.leaderEpoch() != newest().partition(topic, partition).leaderEpoch() && newest().nodes().isLive(state.leader())) {
+                handedOver.add(List.of(partition, state.leaderEpoch()));
+            }
+        }
+    }
+
     private void apply(List<MetadataRecord> records) {
-        images.add(newest().with(records.stream().map(Encoded::copy).toList()));
+        ClusterImage before = newest();
+        images.add(before.with(records.stream().map(Encoded::copy).toList()));
+        before.topics().forEach(topic -> noteHandovers(before, topic));
         cluster.traceAll("metadata %d: %s", index(), records);
         cluster.touchAll();
         int index = index();

@@ -1,0 +1,43 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.log.file.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A marker file beside the quorum directory that says that this node is a member of a cluster. Without it, a member
+ * whose quorum directory is lost would look like a single node, and lead its partitions beside their real leaders.
+ */
+public final class Membership {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+    private Membership() {}
+
+    /** @throws IllegalStateException if the node was a member; to be called when its quorum directory is missing */
+    public static void requireNone(Path quorum, String clusterId) {
+        if (Files.exists(marker(quorum))) {
+            throw new IllegalStateException("this node is a member of cluster " + clusterId + ", but its copy of the "
+                    + "cluster's metadata, " + quorum.toAbsolutePath() + ", is missing; start it with an empty data "
+                    + "directory and --join, and keep this directory until every partition is in sync again");
+        }
+    }
+
+    /** A failure does not stop the node, which has to start on a full disk; the next start tries again. */
+    static void record(Path quorum) {
+        try {
+            if (Files.notExists(marker(quorum))) {
+                DurableFile.replace(marker(quorum), "");
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot create {}, will retry at the next start: {}", marker(quorum), e.toString());
+        }
+    }
+
+    private static Path marker(Path quorum) {
+        return quorum.resolveSibling("cluster-member");
+    }
+}
