@@ -94,7 +94,9 @@ class DiskFullTest {
                 }
                 try (KafkaConsumer<String, String> group = clients.consumer("group.id", "readers")) {
                     group.subscribe(List.of(PARTITION.topic()));
-                    group.poll(Duration.ofSeconds(10));
+                    while (group.assignment().isEmpty()) {
+                        group.poll(Duration.ofMillis(50));
+                    }
                     Path others = mounted.fill(4 << 20);
                     List<String> acknowledged;
                     try (KafkaProducer<String, String> producer = clients.producer("delivery.timeout.ms", "1500", "request.timeout.ms", "1000",

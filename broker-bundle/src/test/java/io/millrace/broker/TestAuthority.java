@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Signs certificates for this machine, and writes them as PEM files. */
 final class TestAuthority {
@@ -31,6 +32,9 @@ final class TestAuthority {
     private void keytool(String alias, String name, String... more) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", alias, "-dname", "CN=" + name,
                 "-keyalg", "EC", "-storetype", "PKCS12", "-keystore", store.toString(), "-storepass", PASSWORD));
+        // Most of keytool's time goes into protecting the store, and into a compiler that never pays off.
+        Stream.of("keyPbe", "certPbe", "mac").map("-J-Dkeystore.pkcs12.%sIterationCount=1"::formatted).forEach(command::add);
+        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
         command.addAll(List.of(more));
         Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
         String told = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -155,6 +155,7 @@ class SegmentsOnDiskTest {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void tenThousandSealedSegmentsCostNoOpenFiles() throws Exception {
         try (LogStore store = open()) {
             store.create(PARTITION, Uuid.randomUuid(), config("segment.bytes", "120"), 0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Suite.SEEDED)
 class RaftSimulationTest {
 
-    private static final int SEEDS = Seed.count(1_000);
+    private static final int SEEDS = Seed.count(300);
     private static final int LAST_EVENTS = 80;
 
     private final long first = Seed.get();

@@ -15,12 +15,14 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every command does what its page says; {@link PagesIT} has the other pages. */
 @Timeout(600)
+@Order(3)
 class CommandLineIT {
 
     private static final Path PROJECT = Path.of("..", "..");

@@ -28,8 +28,19 @@ class CrashIT {
     private Path folder;
 
     @Test
-    @Timeout(3600)
+    @Timeout(600)
     void whatWasAcknowledgedSurvivesKillNine() throws Exception {
+        crash(1);
+    }
+
+    @Test
+    @Tag(Suite.FAULTS)
+    @Timeout(3600)
+    void whatWasAcknowledgedSurvivesRepeatedKillsAndStops() throws Exception {
+        crash(KILLS);
+    }
+
+    private void crash(int kills) throws Exception {
         long seed = Seed.get();
         System.out.println("seed=" + seed);
         Random random = new Random(seed);
@@ -37,7 +48,7 @@ class CrashIT {
         Path data = folder.resolve("data");
         Millrace broker = Millrace.startOn(port, data);
         try (CrashWorkload workload = new CrashWorkload(broker.bootstrap())) {
-            for (int kill = 0; kill < KILLS; kill++) {
+            for (int kill = 0; kill < kills; kill++) {
                 workload.awaitProgress();
                 LockSupport.parkNanos(random.nextLong(Duration.ofMillis(700).toNanos()));
                 workload.createTopic();
@@ -52,7 +63,7 @@ class CrashIT {
                 workload.assertTopicsAndOffsetsAreThere(confirmed);
             }
             workload.awaitProgress();
-            System.out.println(KILLS + " crashes: " + workload.stopAndVerify());
+            System.out.println(kills + " crashes: " + workload.stopAndVerify());
         } finally {
             broker.close();
         }

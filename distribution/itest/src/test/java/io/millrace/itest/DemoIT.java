@@ -3,6 +3,7 @@ package io.millrace.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.postgres.EmbeddedPostgres;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +17,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole product on real input, headless: capture, stream, process, deliver, and count every order once. */
+@Order(1)
 class DemoIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(4);
@@ -73,6 +77,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void aBacklogOlderThanTheGracePeriodIsCountedBeforeNewOrdersAreWritten() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"));
                 Connection connection = DriverManager.getConnection(postgres.url() + "?user=postgres"); Statement statement = connection.createStatement()) {

@@ -18,12 +18,14 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ordinary programs for Kafka Streams, as jobs, on either engine. One node for all of it. */
+@Order(2)
 class KafkaStreamsJobsIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

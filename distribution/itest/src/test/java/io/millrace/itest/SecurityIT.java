@@ -23,12 +23,14 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node as {@code millrace secure} makes it, and a cluster of such nodes. */
 @Timeout(240)
+@Order(4)
 class SecurityIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

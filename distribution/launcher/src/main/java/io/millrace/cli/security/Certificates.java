@@ -129,7 +129,7 @@ public record Certificates(Path folder) {
     private static void keytool(String password, Path store, String alias, String name, int days, String... more) throws IOException {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", alias, "-dname", name,
                 "-keyalg", "EC", "-groupname", "secp256r1", "-startdate", "-1H", "-validity", Integer.toString(days), "-storetype", "PKCS12", "-keystore", store.toString(),
-                "-storepass:env", PASSWORD));
+                "-storepass:env", PASSWORD, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
         command.addAll(List.of(more));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put(PASSWORD, password);
