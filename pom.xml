@@ -346,6 +346,8 @@
       <properties>
         <test.suite>search</test.suite>
         <test.tags>search | (seeded &amp; !faults &amp; !compat &amp; !timing)</test.tags>
+        <!-- Thousands of simulated clusters are worth both compilers. -->
+        <test.jvm>-XX:-UsePerfData</test.jvm>
         <test.options>-Dseeds.factor=10 -Dmillrace.fuzz.seconds=15</test.options>
       </properties>
     </profile>
@@ -353,7 +355,7 @@
     <profile>
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
-      <properties><test.tags>any() | none()</test.tags></properties>
+      <properties><test.tags>any() | none()</test.tags><test.jvm>-XX:-UsePerfData</test.jvm></properties>
     </profile>
     <profile>
       <id>named-integration-test</id>

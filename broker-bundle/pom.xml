@@ -5,10 +5,6 @@
   <parent><groupId>io.millrace</groupId><artifactId>millrace</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>millrace-broker</artifactId>
   <name>Millrace broker</name>
-  <properties>
-    <!-- Thousands of simulated clusters are worth both compilers. -->
-    <test.jvm>-XX:-UsePerfData</test.jvm>
-  </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId></dependency>

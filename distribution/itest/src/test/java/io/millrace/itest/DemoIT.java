@@ -61,6 +61,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void ordersAreCountedExactlyOnceWhileNodesOfAClusterAreKilled() throws InterruptedException {
         assertThat(reconciled("--nodes", "3", "--kill", "--seconds", "25")).contains("killed node 1");
     }
@@ -73,7 +74,7 @@ class DemoIT {
             assertThat(statement.executeUpdate("UPDATE orders SET placed_at = placed_at - interval '3 hours'")).isPositive();
             statement.execute("UPDATE order_stats SET window_start = window_start - interval '3 hours', window_end = window_end - interval '3 hours'");
         }
-        reconciled("--nodes", "2", "--seconds", "2");
+        assertThat(reconciled("--nodes", "3", "--kill", "--seconds", "14")).contains("killed node 1");
     }
 
     @Test
@@ -101,6 +102,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void ordersOfSomebodysServerAreCountedExactlyOnceWhileTheSinkBundleIsSwappedAndNothingStaysThere() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"));
                 Connection connection = DriverManager.getConnection(postgres.url() + "?user=postgres"); Statement statement = connection.createStatement()) {

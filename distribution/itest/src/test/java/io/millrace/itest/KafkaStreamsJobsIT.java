@@ -10,6 +10,7 @@ import io.millrace.itest.programs.Program;
 import io.millrace.itest.programs.Sales;
 import io.millrace.itest.programs.TemperatureAlarms;
 import io.millrace.itest.programs.WordCount;
+import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,10 +20,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ordinary programs for Kafka Streams, as jobs, on either engine. One node for all of it. */
 @Order(2)
@@ -90,9 +91,18 @@ class KafkaStreamsJobsIT {
         millrace.await(name + " to be " + state, LIMIT, () -> job(millrace, name).strip().equals(state));
     }
 
-    @ParameterizedTest
-    @CsvSource({"millrace, kafka-streams", "kafka-streams, millrace"})
-    void programsGiveExactResultsAcrossAKillASwapAndAChangeOfEngine(String from, String to) throws Exception {
+    @Test
+    void programsGiveExactResultsAcrossAKillASwapAndAChangeOfEngine() throws Exception {
+        killSwapAndChangeEngine("millrace", "kafka-streams");
+    }
+
+    @Test
+    @Tag(Suite.FAULTS)
+    void programsThatBeginOnKafkaStreamsDoSoToo() throws Exception {
+        killSwapAndChangeEngine("kafka-streams", "millrace");
+    }
+
+    private void killSwapAndChangeEngine(String from, String to) throws Exception {
         data = folder.resolve("data-" + from);
         engine = from;
         Millrace first = Millrace.start(data);

@@ -71,7 +71,7 @@ class GateRulesTest {
 
     @Test
     void theGateHasNoUpperBoundOnElapsedTime() {
-        assertThat(files((_, source) -> !CLASS_IN_SUITE.matcher(source).find()
+        assertThat(files((_, source) -> HAS_TESTS.matcher(source).find() && !CLASS_IN_SUITE.matcher(source).find()
                         && TIME_BOUND.matcher(TIMING_METHOD.matcher(source).replaceAll("")).find()))
                 .as("assert the outcome, or add @Tag(Suite.TIMING)")
                 .isEmpty();

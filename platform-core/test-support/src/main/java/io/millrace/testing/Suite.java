@@ -15,7 +15,7 @@ public final class Suite {
     /** Asserts on wall-clock time or measures throughput; runs with nothing beside it. */
     public static final String TIMING = "timing";
 
-    /** Coverage-guided fuzzing, which no seed makes repeatable. */
+    /** Coverage-guided fuzzing, and searches of the simulators for planted defects. */
     public static final String SEARCH = "search";
 
     /** Runs in the gate with the fixed {@link Seed}, and again in the search suite with a new one. */

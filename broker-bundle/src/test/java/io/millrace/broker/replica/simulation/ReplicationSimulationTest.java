@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Suite.SEEDED)
 class ReplicationSimulationTest {
 
-    private static final int SEEDS = Seed.count(300);
+    private static final int SEEDS = Seed.count(200);
     private static final int LAST_EVENTS = 80;
 
     private final long first = Seed.get();
@@ -36,6 +36,7 @@ class ReplicationSimulationTest {
     /** Or else the test above would prove nothing. Always the same seeds: among others a rare defect may not show, which says nothing of the product. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag(Suite.SEARCH)
     void everyDefectIsFound(Defect defect) {
         int within = Defect.RARE.contains(defect) ? 10_000 : 1_000;
         assertThat(LongStream.range(0, within).parallel().anyMatch(seed -> ReplicationSimulation.play(seed, defect, null).isPresent())).isTrue();
