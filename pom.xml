@@ -34,6 +34,7 @@
     <!-- The gate: whatever is in no named suite. -->
     <test.suite/>
     <test.tags>!faults &amp; !compat &amp; !timing &amp; !search</test.tags>
+    <unit.tags>${test.tags}</unit.tags>
     <integration.tags>${test.tags}</integration.tags>
     <test.options/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -162,7 +163,7 @@
             <skipTests>${skipUnitTests}</skipTests>
             <trimStackTrace>false</trimStackTrace>
             <argLine>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${test.jvm} ${test.options}</argLine>
-            <groups>${test.tags}</groups>
+            <groups>${unit.tags}</groups>
             <systemPropertyVariables>
               <millrace.root>${maven.multiModuleProjectDirectory}</millrace.root>
               <millrace.suite>${test.suite}</millrace.suite>
@@ -355,7 +356,7 @@
     <profile>
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
-      <properties><test.tags>any() | none()</test.tags><test.jvm>-XX:-UsePerfData</test.jvm></properties>
+      <properties><unit.tags>any() | none()</unit.tags><test.jvm>-XX:-UsePerfData</test.jvm></properties>
     </profile>
     <profile>
       <id>named-integration-test</id>

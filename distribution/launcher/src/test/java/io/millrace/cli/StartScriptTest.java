@@ -75,6 +75,14 @@ class StartScriptTest {
     }
 
     @Test
+    void aBuildGetsAJdkWithACompiler() throws Exception {
+        List<String> find = List.of(distribution("home").resolve("bin/millrace").toString(), "find-jdk");
+        assertThat(run(Map.of(), find)).as("a runtime without javac").doesNotContain(jdk.toString());
+        assertThat(Files.createFile(jdk.resolve("bin/javac")).toFile().setExecutable(true)).isTrue();
+        assertThat(run(Map.of(), find)).containsExactly(jdk.toString());
+    }
+
+    @Test
     void optionsOfTheUserAreWordsAndNoPatterns() throws Exception {
         Path home = distribution("home");
         assertThat(run(Map.of("MILLRACE_OPTS", "-Dhosts=* /*"), List.of(home.resolve("bin/millrace").toString(), "status"))).contains("-Dhosts=*", "/*");

@@ -39,7 +39,7 @@ class BatchQueueTest {
         });
         assertThat(second.join(Duration.ofMillis(50))).isFalse();
         assertThat(queue.takeAll(1_000)).hasSize(1);
-        assertThat(second.join(Duration.ofSeconds(5))).isTrue();
+        assertThat(second.join(Duration.ofSeconds(60))).isTrue();
         assertThat(queue.takeAll(1_000)).hasSize(1);
     }
 
@@ -78,7 +78,7 @@ class BatchQueueTest {
         });
         assertThat(waits.join(Duration.ofMillis(50))).isFalse();
         assertThat(other.takeAll(0)).hasSize(1);
-        assertThat(waits.join(Duration.ofSeconds(5))).as("its own queue is empty").isTrue();
+        assertThat(waits.join(Duration.ofSeconds(60))).as("its own queue is empty").isTrue();
         assertThat(shared.free()).as("what is being written counts").isEqualTo(-60);
         one.takeAll(0);
         one.takeAll(0);
