@@ -1,6 +1,5 @@
 package io.millrace.itest;
 
-import io.millrace.testing.Seed;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +23,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class Copier {
 
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final Random RANDOM = new Random(Seed.get());
+    private static final Random RANDOM = new Random(Long.getLong("seed"));
 
     private Copier() {}
 

@@ -130,7 +130,7 @@ class ExactlyOnceIT {
                 String path = String.join(java.io.File.pathSeparator, jarOf(Copier.class).toString(), clients.toString(), jarOf(Logger.class).toString());
                 Path output = folder.resolve("copier-" + name + "-" + kills + ".out");
                 return new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx64m", "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC", "-cp", path, Copier.class.getName(), bootstrap, "copier-" + name, "in-" + name, "out-" + name)
+                        "-XX:+UseSerialGC", "-Dseed=" + (Seed.get() + kills), "-cp", path, Copier.class.getName(), bootstrap, "copier-" + name, "in-" + name, "out-" + name)
                         .redirectErrorStream(true).redirectOutput(output.toFile()).start();
             } catch (IOException failed) {
                 throw failed;
