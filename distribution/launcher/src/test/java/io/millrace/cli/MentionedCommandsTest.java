@@ -30,7 +30,7 @@ class MentionedCommandsTest {
     /** In a message; what is put together there stands for a word. */
     private static final Pattern ADVISED = Pattern.compile("'(millrace [^'\\n]*)'");
     /** Of Kafka's tools, which the pages name, too, and of the demo, which reads its own. */
-    private static final Set<String> FOREIGN = Set.of("--entity-type", "--expire", "--throttle", "--verify", "--swap", "--postgres");
+    private static final Set<String> FOREIGN = Set.of("--entity-type", "--expire", "--throttle", "--verify", "--swap", "--postgres", "--nodes");
 
     private static Stream<String> read(String folder, Predicate<String> file) throws IOException {
         try (Stream<Path> files = Files.walk(PROJECT.resolve(folder), folder.equals(".") ? 1 : Integer.MAX_VALUE)) {
