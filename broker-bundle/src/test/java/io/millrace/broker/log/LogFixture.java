@@ -4,7 +4,6 @@ import io.millrace.broker.log.PartitionLog.Origin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Clock;
@@ -84,31 +83,7 @@ final class LogFixture {
 
     /** With the times of files and folders, as a backup has them. */
     static void copy(Path source, Path target) throws IOException {
-        Files.createDirectories(target);
-        List<Path> files = new ArrayList<>();
-        try (var all = Files.newDirectoryStream(source)) {
-            all.forEach(files::add);
-        }
-        for (Path file : files) {
-            Path to = target.resolve(file.getFileName());
-            if (Files.isDirectory(file)) {
-                copy(file, to);
-            } else if (!file.getFileName().toString().equals(".lock")) {
-                copyFile(file, to);
-            }
-        }
-        Files.setLastModifiedTime(target, Files.getLastModifiedTime(source));
-    }
-
-    private static void copyFile(Path file, Path to) throws IOException {
-        try {
-            Files.copy(file, to, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
-        } catch (NoSuchFileException gone) {
-            // A file of the journal goes when a larger one takes its place.
-            if (!file.getFileName().toString().startsWith("journal-")) {
-                throw gone;
-            }
-        }
+        LiveCopy.copy(source, target, name -> !name.equals(".lock"), StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
     }
 
     static void delete(Path root) throws IOException {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
@@ -322,17 +321,7 @@ class LogStoreTest {
     /** What a crash leaves: the files as they are, without a clean close. */
     private Path crash(Path source, LogStore store) throws IOException {
         Path copy = crashes.resolve(source.getFileName());
-        try (Stream<Path> files = Files.walk(source)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                String name = file.getFileName().toString();
-                Path target = copy.resolve(source.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(target);
-                } else if (!name.startsWith("recovery-point")) {
-                    Files.copy(file, target);
-                }
-            }
-        }
+        LiveCopy.copy(source, copy, name -> !name.startsWith("recovery-point"));
         store.close();
         return copy;
     }

@@ -374,18 +374,7 @@ class SegmentsOnDiskTest {
 
     private Path crash(LogStore store) throws IOException {
         Path copy = folder.resolve("crashed");
-        List<Path> all;
-        try (Stream<Path> files = Files.walk(folder)) {
-            all = files.toList();
-        }
-        for (Path file : all) {
-            Path target = copy.resolve(folder.relativize(file).toString());
-            if (Files.isDirectory(file)) {
-                Files.createDirectories(target);
-            } else if (!file.toString().endsWith(".tmp")) {
-                Files.copy(file, target);
-            }
-        }
+        LiveCopy.copy(folder, copy, name -> !name.endsWith(".tmp"));
         store.close();
         return copy;
     }
