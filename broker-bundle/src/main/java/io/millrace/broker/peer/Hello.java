@@ -26,8 +26,8 @@ public record Hello(Purpose purpose, String clusterId, int node, long nodeEpoch)
 
     /** Nobody else begins so. */
     static final int MAGIC = 0x4D52_504E;
-    /** Of this protocol. A node of another one is refused, with a line that says so. */
-    static final short VERSION = 1;
+    /** The layout of this frame. Version 1 of the protocol accepts no other, so {@link ProtocolVersions} follow it. */
+    private static final short LAYOUT = 1;
 
     /** Whether it is a node that begins to speak so. @param frame not moved */
     public static boolean isOne(ByteBuffer frame) {
@@ -36,7 +36,7 @@ public record Hello(Purpose purpose, String clusterId, int node, long nodeEpoch)
 
     void write(DataOutputStream out) throws IOException {
         out.writeInt(MAGIC);
-        out.writeShort(VERSION);
+        out.writeShort(LAYOUT);
         out.writeByte(purpose.ordinal());
         out.writeUTF(clusterId);
         out.writeInt(node);
@@ -48,8 +48,8 @@ public record Hello(Purpose purpose, String clusterId, int node, long nodeEpoch)
             throw new IOException("no node of a cluster speaks like this");
         }
         short version = in.readShort();
-        if (version != VERSION) {
-            throw new RefusedException("it speaks version " + version + " of the protocol between nodes, this one " + VERSION + "; run the same release on both");
+        if (version != LAYOUT) {
+            throw new RefusedException("it speaks version " + version + " of the protocol between nodes, this one " + LAYOUT + "; run the same release on both");
         }
         int purpose = in.readByte();
         if (purpose < 0 || purpose >= Purpose.values().length) {

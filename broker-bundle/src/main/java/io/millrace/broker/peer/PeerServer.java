@@ -167,7 +167,9 @@ public final class PeerServer implements AutoCloseable {
     private Hello welcome(PeerStream stream, Host host) throws IOException {
         try {
             ByteBuffer first = stream.read(LONGEST_HELLO);
-            Hello hello = Hello.read(new DataInputStream(new ByteArrayInputStream(first.array(), first.position(), first.remaining())));
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(first.array(), first.position(), first.remaining()));
+            Hello hello = Hello.read(in);
+            stream.negotiated(ProtocolVersions.SUPPORTED.negotiate(ProtocolVersions.read(in)));
             host.check(hello);
             stream.write(welcome(""));
             return hello;
@@ -193,7 +195,9 @@ public final class PeerServer implements AutoCloseable {
     /** @param refusal empty if there is none */
     private static ByteBuffer welcome(String refusal) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        new DataOutputStream(bytes).writeUTF(refusal);
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.writeUTF(refusal);
+        ProtocolVersions.SUPPORTED.write(out);
         return ByteBuffer.wrap(bytes.toByteArray());
     }
 
@@ -216,15 +220,19 @@ public final class PeerServer implements AutoCloseable {
         CompletableFuture<Void> welcomed = PeerStream.closeAfter(ENTER_SECONDS, stream.channel());
         try {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            hello.write(new DataOutputStream(bytes));
+            DataOutputStream out = new DataOutputStream(bytes);
+            hello.write(out);
+            ProtocolVersions.SUPPORTED.write(out);
             stream.write(ByteBuffer.wrap(bytes.toByteArray()));
-            String refusal = new DataInputStream(new ByteArrayInputStream(stream.read().array())).readUTF();
+            DataInputStream answer = new DataInputStream(new ByteArrayInputStream(stream.read().array()));
+            String refusal = answer.readUTF();
             if (refusal.startsWith(ELSEWHERE)) {
                 throw new ElsewhereException(refusal.substring(ELSEWHERE.length()));
             }
             if (!refusal.isEmpty()) {
                 throw new RefusedException(refusal);
             }
+            stream.negotiated(ProtocolVersions.SUPPORTED.negotiate(ProtocolVersions.read(answer)));
             return stream;
         } catch (SSLException refused) {
             stream.close();

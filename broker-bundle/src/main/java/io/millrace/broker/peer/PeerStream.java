@@ -44,6 +44,8 @@ public final class PeerStream implements AutoCloseable {
 
     /** What was read before it was known how the other side speaks; the reader's. */
     private ByteBuffer begun;
+    /** Set by the handshake, before other threads get the stream. */
+    private short version;
 
     private PeerStream(SocketChannel channel, TlsChannel tls, ByteBuffer begun) {
         this.channel = channel;
@@ -167,6 +169,15 @@ public final class PeerStream implements AutoCloseable {
     /** Through which that is to be spoken; null if nothing is encrypted. */
     public TlsChannel tls() {
         return tls;
+    }
+
+    /** The version of the peer protocol that both nodes speak on this connection; 1 with a release that does not negotiate. */
+    public short version() {
+        return version;
+    }
+
+    void negotiated(short common) {
+        version = common;
     }
 
     boolean isOpen() {

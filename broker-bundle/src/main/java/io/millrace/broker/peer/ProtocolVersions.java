@@ -1,0 +1,42 @@
+package io.millrace.broker.peer;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+/**
+ * The versions of the peer protocol that a node speaks. Each side of a connection appends its range to its first
+ * frame, and both use the highest common version. Releases that speak only version 1 send no range and ignore it.
+ *
+ * <p>Version 2 has this negotiation.
+ */
+record ProtocolVersions(short min, short max) {
+
+    static final ProtocolVersions SUPPORTED = new ProtocolVersions((short) 1, (short) 2);
+    private static final ProtocolVersions FIRST = new ProtocolVersions((short) 1, (short) 1);
+
+    /** @throws RefusedException if the ranges do not overlap */
+    short negotiate(ProtocolVersions other) throws RefusedException {
+        short common = (short) Math.min(max, other.max);
+        if (common < Math.max(min, other.min)) {
+            throw new RefusedException("the nodes have no version of the peer protocol in common (" + other + " and "
+                    + this + "); upgrade the older node first to a release that speaks both");
+        }
+        return common;
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeShort(min);
+        out.writeShort(max);
+    }
+
+    /** @param rest what follows the fields of version 1 in a frame */
+    static ProtocolVersions read(DataInputStream rest) throws IOException {
+        return rest.available() == 0 ? FIRST : new ProtocolVersions(rest.readShort(), rest.readShort());
+    }
+
+    @Override
+    public String toString() {
+        return min + " to " + max;
+    }
+}
