@@ -11,11 +11,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clients choose each request's version separately, so they mix the transaction protocols from before and after
@@ -77,13 +77,16 @@ class TransactionVersionsTest {
         }
     }
 
-    @Test
-    void aCommitFailsIfAPartitionRejectsItsMarker() throws Exception {
-        clients.createTopic("rejected", 1, Map.of());
-        try (WireProducer producer = new WireProducer(broker.advertised(), "rejected")) {
+    @ParameterizedTest(name = "EndTxn v{0}")
+    @ValueSource(ints = {4, 5})
+    void aCommitAndItsRetriesFailIfAPartitionRejectsItsMarker(int version) throws Exception {
+        String topic = "rejected-" + version;
+        clients.createTopic(topic, 1, Map.of());
+        try (WireProducer producer = new WireProducer(broker.advertised(), topic)) {
             producer.add(0);
             producer.produceWithLaterEpoch(0);
-            assertThat(producer.end(4, true)).isEqualTo(Errors.INVALID_TXN_STATE);
+            assertThat(producer.end(version, true)).isEqualTo(Errors.INVALID_TXN_STATE);
+            assertThat(producer.end(version, true)).isEqualTo(Errors.INVALID_TXN_STATE);
         }
     }
 }

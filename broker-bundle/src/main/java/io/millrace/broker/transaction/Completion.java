@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotCoordinatorException;
@@ -20,6 +19,16 @@ import org.slf4j.LoggerFactory;
  */
 final class Completion {
 
+    /** What became of the markers. */
+    enum Outcome {
+        /** Every partition has its marker. */
+        WRITTEN,
+        /** At least one partition rejected its marker for good; the transaction's record says which. */
+        REJECTED,
+        /** Markers are still missing, or somebody else wrote them. */
+        UNKNOWN
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(Completion.class);
     private static final long FIRST_PAUSE_MS = 50;
     private static final long LONGEST_PAUSE_MS = 5_000;
@@ -28,21 +37,21 @@ final class Completion {
     private final Supplier<Shard<TransactionShard>> keeper;
     private final Markers markers;
     private final CountDownLatch stopping;
-    private final Consumer<TopicPartition> rejected;
+    private final Set<TopicPartition> rejected = new HashSet<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Set<TopicPartition> left;
     private volatile boolean complete;
+    private volatile Outcome outcome = Outcome.UNKNOWN;
     private volatile boolean askedAgain;
     /** Null before the first try. */
     private Shard<TransactionShard> shard;
 
     /** @param keeper of the transaction; @param stopping is down when the node stops */
-    Completion(Transaction prepared, Supplier<Shard<TransactionShard>> keeper, Markers markers, CountDownLatch stopping, Consumer<TopicPartition> rejected) {
+    Completion(Transaction prepared, Supplier<Shard<TransactionShard>> keeper, Markers markers, CountDownLatch stopping) {
         this.prepared = prepared;
         this.keeper = keeper;
         this.markers = markers;
         this.stopping = stopping;
-        this.rejected = rejected;
         this.left = new HashSet<>(prepared.partitions());
     }
 
@@ -58,7 +67,7 @@ final class Completion {
 
     /** To be asked at its end. @return the one that has to go on in its place, not yet started; or null */
     Completion successor() {
-        return askedAgain && !complete && stopping.getCount() > 0 ? new Completion(prepared, keeper, markers, stopping, _ -> { }) : null;
+        return askedAgain && !complete && stopping.getCount() > 0 ? new Completion(prepared, keeper, markers, stopping) : null;
     }
 
     private static boolean isSame(Transaction one, Transaction other) {
@@ -112,6 +121,10 @@ final class Completion {
         }
     }
 
+    Outcome outcome() {
+        return outcome;
+    }
+
     private boolean run() throws InterruptedException {
         long pause = FIRST_PAUSE_MS;
         while (true) {
@@ -150,13 +163,34 @@ final class Completion {
         shard.awaitDurable();
         boolean commit = prepared.state() == Transaction.State.PREPARE_COMMIT;
         Map<TopicPartition, Errors> results = markers.write(left, prepared.producerId(), prepared.epoch(), commit, shard.epoch(), prepared.clientVersion());
-        left.stream().filter(partition -> results.get(partition) == Errors.INVALID_PRODUCER_EPOCH).forEach(rejected);
+        left.stream().filter(partition -> Markers.isRejected(results.get(partition))).forEach(rejected::add);
         left.removeIf(partition -> Markers.isDone(results.get(partition)));
         if (!left.isEmpty()) {
             return false;
         }
+        if (commit && !rejected.isEmpty()) {
+            completeRejected();
+            return true;
+        }
         // Until this is on disk a restart writes the markers again. No later transaction of the producer begins before it is.
-        shard.runLazily((state, journal) -> state.complete(prepared, journal));
+        shard.runLazily((state, journal) -> state.complete(prepared, Set.of(), journal));
+        outcome = Outcome.WRITTEN;
         return true;
+    }
+
+    private void completeRejected() throws InterruptedException {
+        Transaction after = shard.run((state, journal) -> {
+            state.complete(prepared, rejected, journal);
+            return state.transaction(prepared.id());
+        });
+        // Partitions also reject a deposed coordinator, whose successor completes the commit. A deposed one cannot make this durable.
+        shard.awaitDurable();
+        outcome = Outcome.REJECTED;
+        // If the producer's next transaction was found in the logs instead, the marker was a duplicate, written again after a power loss.
+        if (after != null && after.isRejectedCommit()) {
+            LOG.error("commit of transaction {} (producer {}, epoch {}) failed: {} rejected its marker because of a newer producer or coordinator epoch; "
+                    + "any other partitions are committed. Check with 'kafka-transactions find-hanging'", prepared.id(), prepared.producerId(),
+                    prepared.epoch(), rejected);
+        }
     }
 }

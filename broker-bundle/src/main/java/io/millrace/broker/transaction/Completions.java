@@ -4,9 +4,8 @@ import io.millrace.broker.coordinator.Shard;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.kafka.common.TopicPartition;
+import java.util.function.Supplier;
 
 /** The transactions under way from prepared to complete, at most one of each transactional id. Thread-safe. */
 final class Completions {
@@ -36,26 +35,37 @@ final class Completions {
     }
 
     /**
-     * @param rejected gets each partition that rejects the marker for its producer epoch, before the completion ends
-     * @return completes the transaction on the thread that runs it, which must be, whatever happens; null if it is on its way already: there is one for
-     *         each, so that no marker of it comes when the next transaction has begun
+     * There is one completion for each transaction, so that no marker of it comes when the next transaction has begun.
+     *
+     * @return must be called once, whatever happens: completes the transaction on the calling thread unless it is on its way already, and waits for it
      */
-    Runnable register(Transaction prepared, Consumer<TopicPartition> rejected) {
-        Completion completion = registered(prepared, rejected);
-        return completion == null ? null : () -> completion.startHere(() -> ended(prepared.id(), completion));
+    Supplier<Completion.Outcome> register(Transaction prepared) {
+        Completion made = completion(prepared);
+        Completion completion = registered(prepared, made);
+        return () -> {
+            if (completion == made) {
+                made.startHere(() -> ended(prepared.id(), made));
+            }
+            completion.await(PATIENCE_MS);
+            return completion.outcome();
+        };
     }
 
     /** On a thread of its own, unless it is on its way already. */
     void start(Transaction prepared) {
-        Completion completion = registered(prepared, _ -> { });
-        if (completion != null) {
-            completion.start(() -> ended(prepared.id(), completion));
+        Completion made = completion(prepared);
+        if (registered(prepared, made) == made) {
+            made.start(() -> ended(prepared.id(), made));
         }
     }
 
-    private Completion registered(Transaction prepared, Consumer<TopicPartition> rejected) {
-        Completion made = new Completion(prepared, () -> keepers.apply(prepared.id()), markers, stopping, rejected);
-        return underWay.compute(prepared.id(), (_, current) -> current != null && current.isOf(prepared) ? current.askedAgain() : made) == made ? made : null;
+    private Completion completion(Transaction prepared) {
+        return new Completion(prepared, () -> keepers.apply(prepared.id()), markers, stopping);
+    }
+
+    /** @return the one that is under way already, or else {@code made} */
+    private Completion registered(Transaction prepared, Completion made) {
+        return underWay.compute(prepared.id(), (_, current) -> current != null && current.isOf(prepared) ? current.askedAgain() : made);
     }
 
     private void ended(String id, Completion completion) {

@@ -3,6 +3,7 @@ package io.millrace.broker.transaction;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;
@@ -51,7 +52,8 @@ final class DescribeTransactions implements Handler {
         TransactionState state = new TransactionState().setTransactionalId(transaction.id()).setTransactionState(transaction.state().toString())
                 .setTransactionTimeoutMs(transaction.timeoutMs()).setTransactionStartTimeMs(transaction.startedAt())
                 .setProducerId(transaction.producerId()).setProducerEpoch(transaction.epoch());
-        for (TopicPartition partition : transaction.partitions()) {
+        // Tools take a listed partition for one that will get its marker, and would not report it as hanging.
+        for (TopicPartition partition : transaction.isRejectedCommit() ? List.<TopicPartition>of() : transaction.partitions()) {
             if (!call.may(AclOperation.DESCRIBE, ResourceType.TOPIC, partition.topic())) {
                 continue;
             }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.EndTxnRequest;
 import org.apache.kafka.common.requests.EndTxnResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Commits or aborts a transaction. Answers when every partition has its marker, unless that takes long. */
+/** Commits or aborts a transaction. Answers when every partition has its marker; if that takes long, a commit is told to retry. */
 final class EndTxn implements Handler {
 
     /** From this version on the answer has the epoch for the next transaction (KIP-890). */

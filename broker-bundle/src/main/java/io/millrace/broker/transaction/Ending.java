@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /**
- * The answer to a producer that ends its transaction: durably decided, and complete unless that takes long; it will be, whatever happens. No thread
+ * The answer to a producer that ends its transaction: durably decided, and complete; only an abort is confirmed earlier if that takes long. No thread
  * waits for the decision; the one that answers completes the transaction when it is durable.
  *
  * @param decided    the end, among others

@@ -57,6 +57,8 @@ final class Markers {
         }
         Map<TopicPartition, Errors> results = new HashMap<>();
         elsewhere.forEach((node, those) -> results.putAll(others.end(node, those, producerId, producerEpoch, commit, coordinatorEpoch, transactionVersion)));
+        // That node's metadata may be behind. If the topic was deleted, this node learns of it, too.
+        results.replaceAll((_, error) -> error == Errors.UNKNOWN_TOPIC_OR_PARTITION ? Errors.NOT_LEADER_OR_FOLLOWER : error);
         results.putAll(writeHere(here, producerId, producerEpoch, commit, coordinatorEpoch, transactionVersion));
         return results;
     }
@@ -108,10 +110,12 @@ final class Markers {
 
     /** Whether a partition with this result needs no marker any more. */
     static boolean isDone(Errors result) {
-        return switch (result) {
-            // A deleted topic has no transaction to end, and a later producer or coordinator ended it.
-            case NONE, UNKNOWN_TOPIC_OR_PARTITION, INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED -> true;
-            default -> false;
-        };
+        // A deleted topic has no transaction to end.
+        return result == Errors.NONE || result == Errors.UNKNOWN_TOPIC_OR_PARTITION || isRejected(result);
+    }
+
+    /** Whether the partition has seen a later producer or coordinator, so that it will never take the marker. */
+    static boolean isRejected(Errors result) {
+        return result == Errors.INVALID_PRODUCER_EPOCH || result == Errors.TRANSACTION_COORDINATOR_FENCED;
     }
 }

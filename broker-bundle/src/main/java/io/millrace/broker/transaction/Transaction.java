@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param previousProducerId before the epochs were used up, or -1
  * @param nextProducerId     in force once the transaction is complete because the epochs are used up, or -1
  * @param previousEpoch      the epoch that the newest one was made from, or -1; lets a repeated request be told from one of a fenced producer
- * @param partitions         that take part in the transaction
+ * @param partitions         that take part in the transaction; once it is complete, those that rejected the marker of its commit
  * @param updatedAt          milliseconds since 1970
  * @param startedAt          milliseconds since 1970, of the newest transaction; -1 if there was none yet
  * @param clientVersion      2 if the producer gets a new epoch for every transaction (KIP-890)
@@ -78,6 +78,11 @@ record Transaction(String id, long producerId, short epoch, long previousProduce
     Transaction by(int newClientVersion, int newTimeoutMs) {
         return new Transaction(id, producerId, epoch, previousProducerId, nextProducerId, previousEpoch, newTimeoutMs, state, partitions, updatedAt,
                 startedAt, newClientVersion);
+    }
+
+    /** Whether its producer must never be told that the commit succeeded. */
+    boolean isRejectedCommit() {
+        return state == State.COMPLETE_COMMIT && !partitions.isEmpty();
     }
 
     boolean isExhausted() {

@@ -20,7 +20,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -239,41 +238,41 @@ public final class TransactionCoordinator implements AutoCloseable {
     Ending end(String id, Producer producer, boolean commit, int clientVersion, Function<End, AbstractResponse> response) {
         Shard<TransactionShard> shard = shards.of(id);
         long unused = producer.epoch() >= Transaction.LAST_EPOCH ? producerIds.next() : Transaction.NONE;
-        AtomicReference<Runnable> own = new AtomicReference<>();
-        AtomicBoolean commitLost = new AtomicBoolean();
+        AtomicReference<Supplier<Completion.Outcome>> completion = new AtomicReference<>();
         End end;
         try {
             end = shard.run((state, journal) -> {
-                // After a retry or a failover, a rejected marker may be the duplicate of one that was written.
-                Transaction before = state.transaction(id);
-                boolean firstCommit = commit && before != null && before.state() == Transaction.State.ONGOING;
                 End ending = state.end(id, producer, commit, clientVersion, unused, journal);
                 if (ending.prepared() != null) {
-                    own.set(completions.register(ending.prepared(), partition -> {
-                        if (firstCommit) {
-                            LOG.error("commit of transaction {} failed: {} rejected its marker, because it has a newer producer epoch; "
-                                    + "the other partitions are committed", id, partition);
-                            commitLost.set(true);
-                        }
-                    }));
+                    completion.set(completions.register(ending.prepared()));
                 }
                 return ending;
             });
         } catch (RuntimeException refused) {
-            if (own.get() != null) {
+            if (completion.get() != null) {
                 // It finds out that the decision was never taken.
-                own.get().run();
+                completion.get().get();
             }
             throw refused;
         }
+        AtomicReference<End> answer = new AtomicReference<>(end);
         return new Ending(shard.decided(), () -> {
-            if (own.get() != null) {
-                own.get().run();
+            if (completion.get() != null) {
+                Completion.Outcome outcome = completion.get().get();
+                if (commit && end.error() == Errors.NONE) {
+                    answer.set(confirmed(end, outcome));
+                }
             }
-            if (end.prepared() != null) {
-                completions.await(id);
-            }
-        }, () -> response.apply(commitLost.get() ? new End(Errors.INVALID_TXN_STATE, Producer.NONE, null) : end));
+        }, () -> response.apply(answer.get()));
+    }
+
+    /** A commit is confirmed only when every partition has its marker. Until that is known the producer retries. */
+    private static End confirmed(End commit, Completion.Outcome outcome) {
+        return switch (outcome) {
+            case WRITTEN -> commit;
+            case REJECTED -> new End(Errors.INVALID_TXN_STATE, Producer.NONE, null);
+            case UNKNOWN -> new End(Errors.CONCURRENT_TRANSACTIONS, Producer.NONE, null);
+        };
     }
 
     private static void awaitDurable(Shard<?> shard) {

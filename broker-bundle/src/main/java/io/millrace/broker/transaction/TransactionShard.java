@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
  * EMPTY, COMPLETE_*          -> ONGOING          a partition or a group's offsets joined
  * ONGOING                    -> PREPARE_COMMIT   the producer committed: from here on nothing but the commit can happen
  *                            -> PREPARE_ABORT    the producer aborted, was replaced by another, or was too slow
- * PREPARE_COMMIT             -> COMPLETE_COMMIT  every partition has its marker
+ * PREPARE_COMMIT             -> COMPLETE_COMMIT  every partition has its marker, or has rejected it
  * PREPARE_ABORT              -> COMPLETE_ABORT   likewise
  * EMPTY, COMPLETE_*          -> EMPTY            a producer took the id over
  * </pre>
@@ -288,7 +288,7 @@ final class TransactionShard implements StateMachine {
     }
 
     private static End repeated(Transaction current, boolean commit, State committed) {
-        if (commit != (current.state() == committed)) {
+        if (commit != (current.state() == committed) || current.isRejectedCommit()) {
             return new End(Errors.INVALID_TXN_STATE, Producer.NONE, null);
         }
         Producer after = current.producerAfter();
@@ -299,8 +299,8 @@ final class TransactionShard implements StateMachine {
         return new End(Errors.NONE, after, current.state().isPrepared() ? current : null);
     }
 
-    /** Every partition has the marker. */
-    void complete(Transaction prepared, Journal journal) {
+    /** @param rejected the partitions that rejected the marker of a commit; all others have it */
+    void complete(Transaction prepared, Set<TopicPartition> rejected, Journal journal) {
         Transaction current = transactions.get(prepared.id());
         if (current == null || !current.state().isPrepared() || current.epoch() != prepared.epoch() || current.producerId() != prepared.producerId()) {
             return;
@@ -308,7 +308,7 @@ final class TransactionShard implements StateMachine {
         Producer after = current.producerAfter();
         boolean replaced = after.id() != current.producerId();
         store(current.of(after.id(), after.epoch(), replaced ? current.producerId() : current.previousProducerId(), Transaction.NONE, current.previousEpoch())
-                .as(current.state() == State.PREPARE_COMMIT ? State.COMPLETE_COMMIT : State.COMPLETE_ABORT, Set.of(), journal.now(), current.startedAt()), journal);
+                .as(current.state() == State.PREPARE_COMMIT ? State.COMPLETE_COMMIT : State.COMPLETE_ABORT, rejected, journal.now(), current.startedAt()), journal);
         rejoin(current.id(), journal);
     }
 

@@ -58,7 +58,7 @@ class ProducerEpochsTest {
     private void complete() {
         Transaction next = prepared.removeFirst();
         run(journal -> {
-            shard.complete(next, journal);
+            shard.complete(next, Set.of(), journal);
             return null;
         });
     }

@@ -248,32 +248,37 @@ final class SimulatedBroker {
             return;
         }
         // At the time of the call the decision is not in the log yet.
-        underWay.add(() -> whenDurable(() -> mark(prepared, new ArrayList<>(PARTITIONS.stream().filter(prepared.partitions()::contains).toList()))));
+        underWay.add(() -> whenDurable(() -> mark(prepared, new ArrayList<>(PARTITIONS.stream().filter(prepared.partitions()::contains).toList()),
+                new HashSet<>())));
     }
 
-    private void mark(Transaction prepared, List<TopicPartition> left) {
+    private void mark(Transaction prepared, List<TopicPartition> left, Set<TopicPartition> rejected) {
         if (left.isEmpty()) {
             underWay.add(() -> {
                 completing.remove(prepared);
                 run(journal -> {
-                    shard.complete(prepared, journal);
+                    shard.complete(prepared, rejected, journal);
                     return null;
                 });
             });
             return;
         }
         underWay.add(() -> {
-            SimulatedPartition partition = partitions.get(left.remove(random.nextInt(left.size())));
+            TopicPartition next = left.remove(random.nextInt(left.size()));
+            SimulatedPartition partition = partitions.get(next);
             try {
                 partition.mark(prepared.producerId(), prepared.epoch(), prepared.state() == Transaction.State.PREPARE_COMMIT, starts, prepared.clientVersion() >= 2);
             } catch (ApiException late) {
                 if (!Markers.isDone(Errors.forException(late))) {
                     throw new AssertionError("a marker of " + prepared + " was refused", late);
                 }
+                if (prepared.state() == Transaction.State.PREPARE_COMMIT) {
+                    rejected.add(next);
+                }
             }
             underWay.add(() -> {
                 partition.flush();
-                mark(prepared, left);
+                mark(prepared, left, rejected);
             });
         });
     }

@@ -112,7 +112,7 @@ class TransactionSimulationTest {
         }
         prepared.remove();
         run(journal -> {
-            shard.complete(next, journal);
+            shard.complete(next, Set.of(), journal);
             return null;
         });
     }
