@@ -33,7 +33,7 @@ final class ConnectionSettings implements SettingsFollower {
     public void apply(NodeSettings now) {
         int most = number(now, "max.connections");
         int rate = number(now, "max.connection.creation.rate");
-        listener.limit(new ConnectionRules(Math.min(most, ofListener(now, "max.connections")), number(now, "max.connections.per.ip"), overrides(now), rate,
+        listener.limit(new ConnectionRules(most, ofListener(now, "max.connections"), number(now, "max.connections.per.ip"), overrides(now), rate,
                 ofListener(now, "max.connection.creation.rate")));
     }
 

@@ -21,7 +21,11 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -148,6 +152,29 @@ class ConnectionLimitsTest {
         third.receiveFrame();
         assertThat(Measured.of(broker, COUNT)).isEqualTo(2);
         assertThat(Measured.of(broker, "kafka_network_acceptor_blocked_nanoseconds_total")).isGreaterThan(100e6);
+    }
+
+    @Test
+    void theLimitsOfTheNodeCountTheConnectionsOfAllListeners() throws Exception {
+        broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listeners", "PLAINTEXT://127.0.0.1:0,SECOND://127.0.0.1:0",
+                "listener.security.protocol.map", "SECOND:PLAINTEXT", "max.connections", "2", "max.connections.per.ip", "1")));
+        String second;
+        try (WireClient wire = new WireClient(broker.bootstrapServers())) {
+            DescribeConfigsRequestData request = new DescribeConfigsRequestData().setResources(List.of(new DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.BROKER.id()).setResourceName("1").setConfigurationKeys(List.of("listeners"))));
+            second = ((DescribeConfigsResponseData) wire.call(ApiKeys.DESCRIBE_CONFIGS, 4, request)).results().getFirst().configs().getFirst().value()
+                    .replaceAll(".*SECOND://", "");
+        }
+        RawClient first = served(ONE);
+        try (RawClient sameAddress = new RawClient(second, ONE)) {
+            assertThat(sameAddress.isClosedByBroker()).isTrue();
+        }
+        served(OTHER);
+        try (RawClient third = new RawClient(second, "127.0.0.4")) {
+            assertThat(isServed(third, 200)).isFalse();
+            first.close();
+            third.receiveFrame();
+        }
     }
 
     @Test

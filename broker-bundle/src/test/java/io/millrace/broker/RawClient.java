@@ -28,7 +28,12 @@ final class RawClient implements AutoCloseable {
 
     /** @param from the address that the broker sees */
     RawClient(BrokerServer broker, String from) throws IOException {
-        String[] address = broker.advertised().split(":");
+        this(broker.advertised(), from);
+    }
+
+    /** @param listener HOST:PORT */
+    RawClient(String listener, String from) throws IOException {
+        String[] address = listener.split(":");
         socket = new Socket(address[0], Integer.parseInt(address[1]), InetAddress.ofLiteral(from), 0);
         socket.setSoTimeout(10_000);
         in = new DataInputStream(socket.getInputStream());

@@ -1,6 +1,7 @@
 package io.millrace.broker.network;
 
 import io.millrace.api.metrics.Distribution;
+import io.millrace.broker.network.Admission.NoRoom;
 import io.millrace.broker.network.Admission.TooFast;
 import io.millrace.broker.network.Admission.TooMany;
 import io.millrace.broker.network.Admission.Welcome;
@@ -117,6 +118,13 @@ final class Acceptor implements AcceptCounts {
                     admission.ended(address);
                     throw failed;
                 }
+            }
+            case NoRoom() -> {
+                awaitRoom(server);
+                if (!server.isOpen()) {
+                    throw new ClosedChannelException();
+                }
+                admit(channel, address, server);
             }
             case TooMany(int most) -> {
                 tell("client {}: refused, its address has {} connections already (max.connections.per.ip)", address.getHostAddress(), most);

@@ -1,12 +1,12 @@
 package io.millrace.broker.network;
 
 import io.millrace.broker.quota.Limit;
+import io.millrace.broker.quota.OpenConnections;
 import io.millrace.broker.quota.QuotaType;
 import io.millrace.broker.quota.Quotas;
 import io.millrace.broker.quota.RateMeters;
 import io.millrace.broker.request.Endpoint;
 import java.net.InetAddress;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -32,8 +32,12 @@ final class Admission {
     record TooFast(double perSecond, long millis) implements Verdict {
     }
 
+    /** Another listener took the node's last room: it has to be admitted again when there is some. */
+    record NoRoom() implements Verdict {
+    }
+
     private final AtomicInteger open = new AtomicInteger();
-    private final ConcurrentHashMap<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
+    private final OpenConnections ofNode;
     private final Endpoint endpoint;
     private final Quotas quotas;
     private final long longestDelay;
@@ -44,15 +48,22 @@ final class Admission {
         this.endpoint = endpoint;
         this.quotas = quotas;
         this.rules = rules;
+        this.ofNode = endpoint.isInternal() ? new OpenConnections() : quotas.connections();
         this.longestDelay = TimeUnit.SECONDS.toMillis(quotas.meters().windows().seconds());
     }
 
     boolean hasRoom() {
-        return open.get() < rules.get().most();
+        return open.get() < rules.get().mostOfListener() && ofNode.total() < rules.get().most();
     }
 
+    /** The limit that leaves no room. */
     int most() {
-        return rules.get().most();
+        return open.get() < rules.get().mostOfListener() ? rules.get().most() : rules.get().mostOfListener();
+    }
+
+    /** @param watcher runs when a connection of any listener has ended */
+    void onRoom(Runnable watcher) {
+        ofNode.onClose(watcher);
     }
 
     /** One that is welcome counts until {@link #ended}. */
@@ -66,14 +77,9 @@ final class Admission {
             }
         }
         int most = rules.get().most(address);
-        boolean[] admitted = new boolean[1];
-        byAddress.compute(address, (_, known) -> {
-            int there = known == null ? 0 : known;
-            admitted[0] = there < most;
-            return admitted[0] ? Integer.valueOf(there + 1) : known;
-        });
-        if (!admitted[0]) {
-            return new TooMany(most);
+        OpenConnections.Result result = ofNode.open(address, rules.get().most(), most);
+        if (result != OpenConnections.Result.COUNTED) {
+            return result == OpenConnections.Result.ADDRESS_FULL ? new TooMany(most) : new NoRoom();
         }
         open.incrementAndGet();
         ConnectionRules inForce = rules.get();
@@ -91,6 +97,6 @@ final class Admission {
 
     void ended(InetAddress address) {
         open.decrementAndGet();
-        byAddress.computeIfPresent(address, (_, there) -> there == 1 ? null : Integer.valueOf(there - 1));
+        ofNode.close(address);
     }
 }

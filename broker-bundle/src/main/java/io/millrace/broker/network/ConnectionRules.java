@@ -8,15 +8,17 @@ import java.util.Map;
 /**
  * How many connections there may be and how fast they may come. Immutable.
  *
- * @param most           at a time, {@code max.connections}; the rest waits
+ * @param most           at a time on all listeners, {@code max.connections}; the rest waits
+ * @param mostOfListener the same of the listener alone, with its prefix
  * @param mostPerAddress at a time from one address, {@code max.connections.per.ip}; the rest is refused
  * @param exceptions     instead of it from certain addresses, {@code max.connections.per.ip.overrides}
  * @param perSecond      of all of the node, {@code max.connection.creation.rate}; the rest waits
  * @param ofListener     the same of the listener alone, with its prefix
  */
-public record ConnectionRules(int most, int mostPerAddress, Map<InetAddress, Integer> exceptions, int perSecond, int ofListener) {
+public record ConnectionRules(int most, int mostOfListener, int mostPerAddress, Map<InetAddress, Integer> exceptions, int perSecond, int ofListener) {
 
-    public static final ConnectionRules NONE = new ConnectionRules(Integer.MAX_VALUE, Integer.MAX_VALUE, Map.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
+    public static final ConnectionRules NONE = new ConnectionRules(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Map.of(),
+            Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     public ConnectionRules {
         exceptions = Map.copyOf(exceptions);

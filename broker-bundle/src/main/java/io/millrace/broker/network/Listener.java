@@ -142,6 +142,7 @@ public final class Listener implements AutoCloseable {
         admission = new Admission(told, inForce, () -> rules);
         acceptor = new Acceptor(admission, this::serve);
         Acceptor accepting = acceptor;
+        admission.onRoom(accepting::wake);
         servers.forEach(server -> Thread.ofVirtual().name("acceptor").start(() -> accepting.run(server)));
         Thread.ofVirtual().name("idle connections").start(this::sweep);
     }
@@ -208,7 +209,6 @@ public final class Listener implements AutoCloseable {
             connections.remove(ended);
             closed.increment();
             admission.ended(address);
-            acceptor.wake();
         });
         connections.add(connection);
         connection.start();

@@ -7,6 +7,7 @@ public final class Quotas {
 
     private final Supplier<ClientQuotas> newest;
     private final RateMeters meters;
+    private final OpenConnections connections = new OpenConnections();
 
     /** @param newest read once per request */
     public Quotas(Supplier<ClientQuotas> newest, QuotaWindows windows) {
@@ -23,6 +24,11 @@ public final class Quotas {
     /** See {@link ClientQuotas#connectionRate}. */
     public double connectionRate(String address) {
         return newest.get().connectionRate(address);
+    }
+
+    /** Of all listeners for clients outside this process. */
+    public OpenConnections connections() {
+        return connections;
     }
 
     public RateMeters meters() {

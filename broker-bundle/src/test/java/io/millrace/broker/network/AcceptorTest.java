@@ -25,7 +25,7 @@ class AcceptorTest {
 
     @Test
     void aConnectionThatCannotBeServedLeavesRoomForTheNext() throws Exception {
-        ConnectionRules one = new ConnectionRules(1, 1, Map.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
+        ConnectionRules one = new ConnectionRules(1, 1, 1, Map.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
         Admission admission = new Admission(Endpoint.advertised(Node.noNode()), new Quotas(() -> ClientQuotas.NONE, new QuotaWindows(11, 1)), () -> one);
         AtomicInteger served = new AtomicInteger();
         CompletableFuture<InetAddress> welcome = new CompletableFuture<>();
