@@ -7,10 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Looks at what is set for one listener, {@code listener.name.NAME.KEY}, so that nobody relies on a key that has no effect. */
 final class KeysOfListeners {
 
+    private static final Logger LOG = LoggerFactory.getLogger(KeysOfListeners.class);
     private static final String BEGIN = "listener.name.";
     private static final Set<String> OTHERS = Set.of("sasl.enabled.mechanisms", "connections.max.reauth.ms");
 
@@ -20,6 +23,10 @@ final class KeysOfListeners {
     /** @throws IllegalStateException naming the key and the mend */
     static void check(BrokerConfig config, List<ClientListener> listeners) {
         Set<String> ofQuorum = Set.of(config.get("controller.listener.names").toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
+        if (listeners.stream().noneMatch(listener -> listener.name().equals(ClientListener.USUAL))) {
+            config.set().stream().filter(key -> key.startsWith(BEGIN) && BrokerKeys.exists(key) && !config.get(key).isBlank()).forEach(key ->
+                    LOG.warn("{} has no effect: there is no listener named {}; set {} instead", key, ClientListener.USUAL, key.substring(key.indexOf("max."))));
+        }
         for (String key : config.values().keySet()) {
             if (!key.startsWith(BEGIN) || BrokerKeys.exists(key) || ofQuorum.stream().anyMatch(name -> key.startsWith(BEGIN + name + "."))) {
                 continue;

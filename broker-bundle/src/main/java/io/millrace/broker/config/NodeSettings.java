@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeSettings {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeSettings.class);
+    private static final String MIN_ISR = "min.insync.replicas";
 
     private final Map<String, String> fixed;
     private final Map<String, String> clusterWide;
@@ -56,6 +57,11 @@ public final class NodeSettings {
         } catch (InvalidConfigurationException refused) {
             throw new IllegalStateException("defaults of topics: " + refused.getMessage());
         }
+        if (checked.containsKey(MIN_ISR)) {
+            LOG.warn("{}={} has no effect in a node's own configuration, because all nodes must agree on it; set it on topics, or for the cluster with:"
+                    + " kafka-configs --alter --entity-type brokers --entity-default --add-config {}={}", MIN_ISR, checked.get(MIN_ISR), MIN_ISR,
+                    checked.get(MIN_ISR));
+        }
         return settings;
     }
 
@@ -91,6 +97,11 @@ public final class NodeSettings {
             value = fixed.get(key);
         }
         return value != null ? value : BrokerKeys.get(key).defaultValue();
+    }
+
+    /** @return what {@code millrace.properties} or the command line sets; null if neither does */
+    public String staticValue(String key) {
+        return fixed.get(key);
     }
 
     public long number(String key) {

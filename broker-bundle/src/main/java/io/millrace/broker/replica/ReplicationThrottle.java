@@ -68,6 +68,9 @@ final class ReplicationThrottle {
             rate = known.resources().of(ConfigResource.Type.BROKER, "").get(side.rate);
         }
         if (rate == null) {
+            rate = StaticThrottleRates.of(known, node, side.rate);
+        }
+        if (rate == null) {
             return Optional.empty();
         }
         double perSecond = Math.max(1, Long.parseLong(rate));
