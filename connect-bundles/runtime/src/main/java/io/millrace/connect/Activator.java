@@ -4,8 +4,12 @@ import io.millrace.api.broker.Broker;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
+import io.millrace.connect.config.Secrets;
 import io.millrace.connect.herder.ConnectorFolder;
+import java.util.Hashtable;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -23,6 +27,9 @@ public final class Activator implements BundleActivator {
     @Override
     public void start(BundleContext context) {
         NodeConfig config = NodeConfig.of(context);
+        // The launcher passes every log line through it.
+        context.registerService(UnaryOperator.class.getName(), (UnaryOperator<String>) Secrets::mask,
+                new Hashtable<>(Map.of("millrace.log.mask", true)));
         // Read before the platform says that it is ready, so that whoever starts it sees what is wrong with them.
         ConnectorFolder files = ConnectorFolder.read(config.etc().resolve("connectors"));
         files.findings().forEach(finding -> LOG.error("connector file {}: {}", finding.name(), finding.detail()));

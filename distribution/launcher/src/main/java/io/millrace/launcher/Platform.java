@@ -103,6 +103,7 @@ public final class Platform {
                 framework.init();
                 data.begun();
                 LogLevels.offer(framework.getBundleContext());
+                MaskedLog.follow(framework.getBundleContext());
                 Map<Boolean, List<BundleFile>> byNeed = files.stream().collect(Collectors.partitioningBy(file -> file.level() <= LAST_REQUIRED_LEVEL));
                 Platform platform = new Platform(options, values, data, framework, install(framework, byNeed.get(true)), byNeed.get(false));
                 platform.begin();

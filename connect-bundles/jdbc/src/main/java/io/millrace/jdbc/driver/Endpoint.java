@@ -2,7 +2,6 @@ package io.millrace.jdbc.driver;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -11,8 +10,7 @@ import java.util.regex.Pattern;
 public final class Endpoint {
 
     private static final Pattern POSTGRES = Pattern.compile("(jdbc:)?postgres.*");
-    /** What other databases' addresses have may be a secret wherever it stands behind these. */
-    private static final Pattern PARAMETERS = Pattern.compile("[?;].*|(?<=//)[^/@]*@");
+    private static final Pattern SECRET = Pattern.compile("(?i)@|password|pwd|secret|token");
 
     private final String option;
     private final String url;
@@ -37,7 +35,7 @@ public final class Endpoint {
      * @throws org.apache.kafka.common.config.ConfigException if it is none; it does not repeat it
      */
     public String address() {
-        return isPostgres() ? postgres().url() : PARAMETERS.matcher(url).replaceAll("");
+        return isPostgres() ? postgres().url() : ShownUrl.of(url);
     }
 
     /**
@@ -56,7 +54,7 @@ public final class Endpoint {
 
     /** Whether somebody who reads the address as it was given learns a secret. */
     public boolean hasSecret() {
-        return isPostgres() ? postgres().hasSecret() : url.indexOf('@') >= 0 || url.toLowerCase(Locale.ROOT).contains("password");
+        return isPostgres() ? postgres().hasSecret() : SECRET.matcher(url).find();
     }
 
     private Address postgres() {

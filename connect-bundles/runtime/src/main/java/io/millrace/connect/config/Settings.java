@@ -54,14 +54,16 @@ final class Settings {
         }
     }
 
-    /** @param raw values as they were given: secrets must not come out of their variables */
-    List<Validation.Setting> list(Map<String, String> raw, Variables variables) {
+    /** Secrets must not come out of their variables, in values or in messages. */
+    List<Validation.Setting> list(Variables.Resolved config, Variables variables) {
+        Map<String, String> raw = config.raw();
         List<Validation.Setting> list = new ArrayList<>();
         values.forEach((key, value) -> {
-            if (variables.areIn(raw.get(key))) {
-                value.value(raw.get(key));
-            }
-            list.add(new Validation.Setting(keys.get(key), value));
+            Object shown = variables.areIn(raw.get(key)) ? raw.get(key) : value.value();
+            ConfigValue masked = new ConfigValue(key, shown, value.recommendedValues(),
+                    value.errorMessages().stream().map(message -> config.masked(key, message)).toList());
+            masked.visible(value.visible());
+            list.add(new Validation.Setting(keys.get(key), masked));
         });
         return list;
     }

@@ -90,9 +90,11 @@ public final class Validation {
         Catalog.Entry entry = catalog.find(CONNECTORS, name).orElseThrow(() -> new ConnectException("Failed to find any class that implements "
                 + "Connector and which name matches " + name + "; install its plugin, or use one of " + known()));
         boolean sink = entry.kind() == Kind.SINK;
+        Variables.Resolved resolved;
         Map<String, String> config;
         try {
-            config = rules.defaults().applied(variables.resolve(raw).values());
+            resolved = variables.resolve(raw);
+            config = rules.defaults().applied(resolved.values());
         } catch (ConfigException e) {
             ConfigDef all = ConnectorConfig.definition(sink);
             ConfigValue wrong = new ConfigValue(ConnectorConfig.NAME, raw.get(ConnectorConfig.NAME), List.of(), List.of(e.getMessage()));
@@ -117,7 +119,7 @@ public final class Validation {
             classes.converterSettings(Kind.CONVERTER, ConnectorConfig.VALUE_CONVERTER, "value");
             classes.converterSettings(Kind.HEADER_CONVERTER, ConnectorConfig.HEADER_CONVERTER, "header");
         });
-        return new Result(name, settings.list(raw, variables));
+        return new Result(name, settings.list(resolved, variables));
     }
 
     /** The connector's class in the version that is asked for; empty if there is none, which the setting then says. */

@@ -22,8 +22,6 @@ import org.apache.kafka.common.config.ConfigException;
  */
 public final class Variables {
 
-    private static final int SHORTEST_PART = 6;
-
     private final Map<String, ValueSource> sources;
     private final Pattern variable;
 
@@ -75,14 +73,26 @@ public final class Variables {
             if (value == null || secrets.containsKey(value)) {
                 return value == null ? null : secrets.get(value);
             }
-            String restored = value;
-            for (Map.Entry<String, String> secret : secrets.entrySet()) {
-                // Shorter ones are parts of words by chance.
-                if (secret.getKey().length() >= SHORTEST_PART && restored.equals(value)) {
-                    restored = restored.replace(secret.getKey(), secret.getValue());
-                }
+            Map<String, String> parts = new HashMap<>(secrets);
+            // Shorter ones are parts of words by chance.
+            parts.keySet().removeIf(secret -> secret.length() < SecretMask.SHORTEST_PART);
+            return new SecretMask(parts).apply(value);
+        }
+
+        /** A message about this configuration as a whole, with variables in place of their values. */
+        public String masked(String message) {
+            return masked(null, message);
+        }
+
+        /** @param key the setting that the message is about, whose secrets are masked however short they are; or null */
+        String masked(String key, String message) {
+            Map<String, String> shown = new HashMap<>();
+            secrets.forEach((secret, variable) -> shown.put(secret.strip(), variable));
+            shown.keySet().removeIf(secret -> secret.length() < SecretMask.SHORTEST_PART);
+            if (key != null) {
+                shown.putAll(Secrets.of(this, key));
             }
-            return restored;
+            return Secrets.mask(new SecretMask(shown).apply(message));
         }
     }
 
@@ -114,7 +124,10 @@ public final class Variables {
         Map<String, String> resolved = new LinkedHashMap<>();
         config.forEach((key, value) -> resolved.put(key, value == null ? null
                 : variable.matcher(value).replaceAll(match -> Matcher.quoteReplacement(byText.get(match.group())))));
-        return new Resolved(config, resolved, secrets, known.values().stream().mapToLong(ValueSource.Values::ttlMs).min().orElse(ValueSource.Values.FOR_EVER));
+        Resolved result = new Resolved(config, resolved, secrets,
+                known.values().stream().mapToLong(ValueSource.Values::ttlMs).min().orElse(ValueSource.Values.FOR_EVER));
+        Secrets.remember(result);
+        return result;
     }
 
     private void find(String key, String value, List<Occurrence> found) {

@@ -1,5 +1,6 @@
 package io.millrace.connect.herder;
 
+import io.millrace.connect.config.Secrets;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
@@ -14,7 +15,8 @@ final class Traces {
     static String of(Throwable failure) {
         StringWriter text = new StringWriter();
         failure.printStackTrace(new PrintWriter(text));
-        return text.getBuffer().length() <= MAX_CHARS ? text.toString() : text.toString().substring(0, MAX_CHARS);
+        String trace = Secrets.mask(text.toString());
+        return trace.length() <= MAX_CHARS ? trace : trace.substring(0, MAX_CHARS);
     }
 
     /** One line with the innermost cause, which is what people can mend: the outer ones only say what it kept from happening. */
@@ -23,7 +25,7 @@ final class Traces {
         while (root.getCause() != null && root.getCause() != root) {
             root = root.getCause();
         }
-        return withCause(failure.toString(), root == failure ? "" : root.toString());
+        return withCause(Secrets.mask(failure.toString()), root == failure ? "" : Secrets.mask(root.toString()));
     }
 
     /** The same of a trace that is text already. */
@@ -43,6 +45,6 @@ final class Traces {
 
     static String brief(Throwable failure) {
         // An error's message is often nothing without its name.
-        return failure.getMessage() == null || failure instanceof Error ? failure.toString() : failure.getMessage();
+        return Secrets.mask(failure.getMessage() == null || failure instanceof Error ? failure.toString() : failure.getMessage());
     }
 }

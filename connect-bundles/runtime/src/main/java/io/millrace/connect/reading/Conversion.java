@@ -10,6 +10,7 @@ import io.millrace.api.record.RecordConverters.Content;
 import io.millrace.api.record.RecordConverters.Reading;
 import io.millrace.api.record.RecordConverters.Writing;
 import io.millrace.connect.catalog.Provided;
+import io.millrace.connect.config.Secrets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -199,7 +200,7 @@ final class Conversion implements AutoCloseable {
             root = root.getCause();
         }
         String first = text(failure);
-        return root == failure || first.contains(text(root)) ? first : first + ": " + text(root);
+        return Secrets.mask(root == failure || first.contains(text(root)) ? first : first + ": " + text(root));
     }
 
     private static String text(Throwable failure) {

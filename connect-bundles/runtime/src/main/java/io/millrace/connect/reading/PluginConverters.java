@@ -116,7 +116,8 @@ public final class PluginConverters implements RecordConverters {
 
     private <T> T with(Choice by, Part part, Function<Conversion, T> use) throws InterruptedException {
         Callable<T> call = () -> {
-            try (Conversion conversion = Conversion.open(provided(by), variables.resolve(by.settings()).values(), part == Part.KEY)) {
+            Variables.Resolved settings = variables.resolve(by.settings());
+            try (Conversion conversion = open(by, settings, part)) {
                 return use.apply(conversion);
             }
         };
@@ -125,6 +126,14 @@ public final class PluginConverters implements RecordConverters {
         } catch (KafkaException | Catalog.LookupException failed) {
             // Only its text: the exception may be the plugin's, and would keep it in memory.
             throw new IllegalArgumentException(Conversion.reason(failed));
+        }
+    }
+
+    private Conversion open(Choice by, Variables.Resolved settings, Part part) {
+        try {
+            return Conversion.open(provided(by), settings.values(), part == Part.KEY);
+        } catch (RuntimeException failed) {
+            throw new IllegalArgumentException(settings.masked(Conversion.reason(failed)));
         }
     }
 

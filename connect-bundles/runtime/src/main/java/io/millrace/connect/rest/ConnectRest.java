@@ -2,10 +2,13 @@ package io.millrace.connect.rest;
 
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.connect.config.Secrets;
 import io.millrace.connect.herder.Herder;
 import java.lang.management.PlatformLoggingMXBean;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -41,6 +44,16 @@ public final class ConnectRest implements HttpResource {
 
     @Override
     public HttpAnswer handle(HttpCall call) throws Exception {
-        return routes.answer(call);
+        try {
+            return routes.answer(call);
+        } catch (Exception failure) {
+            // Plugins repeat their settings in what they throw.
+            String message = failure.getMessage();
+            String masked = Secrets.mask(message);
+            if (Objects.equals(masked, message)) {
+                throw failure;
+            }
+            throw new HttpError(failure instanceof HttpError error ? error.status() : 500, masked);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.connect.sink;
 
 import io.millrace.connect.config.ConnectorConfig;
+import io.millrace.connect.config.Secrets;
 import io.millrace.connect.pipeline.StageFailure;
 import io.millrace.connect.task.TaskSetup;
 import java.io.PrintWriter;
@@ -116,12 +117,12 @@ final class RecordErrors implements AutoCloseable {
         add(headers, "class.name", failure.className());
         Throwable cause = failure.getCause();
         add(headers, "exception.class.name", cause == null ? null : cause.getClass().getName());
-        add(headers, "exception.message", cause == null ? null : cause.getMessage());
+        add(headers, "exception.message", cause == null ? null : Secrets.mask(cause.getMessage()));
         StringWriter trace = new StringWriter();
         if (cause != null) {
             cause.printStackTrace(new PrintWriter(trace));
         }
-        add(headers, "exception.stacktrace", trace.toString());
+        add(headers, "exception.stacktrace", Secrets.mask(trace.toString()));
     }
 
     private static void add(Headers headers, String name, String value) {

@@ -1,5 +1,6 @@
 package io.millrace.connect.task;
 
+import io.millrace.connect.config.Secrets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -24,7 +25,8 @@ public final class LastErrors {
     public record Entry(long timeMs, String stage, String className, String exception, String message, Map<String, Object> record, Fate fate) {
 
         public Entry {
-            message = message == null ? "" : message.length() > LONGEST ? message.substring(0, LONGEST) : message;
+            message = message == null ? "" : Secrets.mask(message);
+            message = message.length() > LONGEST ? message.substring(0, LONGEST) : message;
         }
     }
 

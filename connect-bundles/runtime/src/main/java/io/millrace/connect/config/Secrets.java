@@ -1,0 +1,90 @@
+package io.millrace.connect.config;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * The secrets that connectors were configured with in this process: values of variables, settings that are named like
+ * passwords, and passwords in URLs. Plugins and drivers repeat their settings in errors and log lines, so every such
+ * text passes {@link #mask} before anybody sees it. Thread-safe.
+ */
+public final class Secrets {
+
+    private static final String HIDDEN = "[hidden]";
+    private static final int MAX_ENTRIES = 2_000;
+    private static final int MAX_LENGTH = 16_384;
+
+    private static final Pattern SECRET_KEY = Pattern.compile("(?i)(?:password|passwd|pwd|passphrase|secret|token"
+            + "|jaas\\.config|user\\.info|(?:api|secret|access|private|keystore)[._-]?key)$");
+    /** Their values are names that the whole log is about, wherever they come from. */
+    private static final Pattern PUBLIC_KEY = Pattern.compile("(?i)(?:^|\\.)(?:topics?|prefix|name|class|converter"
+            + "|tables?|host|hostname|port|user|username|dbname|servers|mode)$");
+    /** A parameter or JAAS option; a URL's login; Oracle's form of it. */
+    private static final List<Pattern> EMBEDDED = List.of(
+            Pattern.compile("(?i)(?:password|pwd|secret)\\s{0,9}=\\s{0,9}[\"'{]?([^\"'}&;\\s]+)"),
+            Pattern.compile("://[^/:@\\s]*:([^/\\s]+)@"),
+            Pattern.compile("^jdbc:oracle:\\w+:[^/@]*/\"?(.+?)\"?@[^@]*$"));
+    /** Masking a word or a small number would garble unrelated text, and the gaps would give it away. */
+    private static final Pattern COMMON = Pattern.compile("(?s).{0,5}|\\p{Alpha}{0,11}|\\d{0,7}");
+
+    /** The one used longest ago first. Guarded by the class's monitor. */
+    private static final LinkedHashMap<String, String> KNOWN = new LinkedHashMap<>(16, 0.75f, true);
+    private static volatile SecretMask known = new SecretMask(Map.of());
+
+    private Secrets() {
+    }
+
+    /** @return the text with variables, or {@code [hidden]}, in place of secrets; null for null */
+    public static String mask(String text) {
+        return known.apply(text);
+    }
+
+    static void remember(Variables.Resolved config) {
+        Map<String, String> found = new HashMap<>();
+        config.values().forEach((key, value) -> {
+            if (value != null && !PUBLIC_KEY.matcher(key).find()) {
+                found.putAll(of(config, key));
+            }
+        });
+        found.keySet().removeIf(secret -> secret.length() > MAX_LENGTH || COMMON.matcher(secret).matches());
+        if (!found.isEmpty()) {
+            add(found);
+        }
+    }
+
+    private static synchronized void add(Map<String, String> found) {
+        boolean isNew = !KNOWN.keySet().containsAll(found.keySet());
+        KNOWN.putAll(found);
+        while (KNOWN.size() > MAX_ENTRIES) {
+            KNOWN.pollFirstEntry();
+        }
+        if (isNew) {
+            known = new SecretMask(KNOWN);
+        }
+    }
+
+    /** The secrets in one setting, however short, with what is shown instead of each. */
+    static Map<String, String> of(Variables.Resolved config, String key) {
+        Map<String, String> found = new HashMap<>();
+        String value = config.values().get(key);
+        if (value == null) {
+            return found;
+        }
+        if (SECRET_KEY.matcher(key).find()) {
+            found.put(value.strip(), HIDDEN);
+        }
+        if (value.length() <= MAX_LENGTH) {
+            EMBEDDED.forEach(form -> form.matcher(value).results().forEach(match -> found.put(match.group(1), HIDDEN)));
+        }
+        config.secrets().forEach((secret, variable) -> {
+            if (value.contains(secret) && !value.equals(config.raw().get(key))) {
+                found.put(secret.strip(), variable);
+            }
+        });
+        found.remove("");
+        return found;
+    }
+}
