@@ -7,14 +7,22 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** Says which listeners' certificates are over, or will be within a month. */
+/** Says which listeners' certificates are over, or will be within a month, and whose new files were rejected. */
 record CertificateHealth(Map<ClientListener, TlsServer> listeners, InstantSource clock) implements HealthCheck {
 
     private static final Duration SOON = Duration.ofDays(30);
 
     @Override
     public List<Finding> findings() {
+        Stream<Finding> rejected = listeners.entrySet().stream().flatMap(listener -> listener.getValue().rejection().stream()
+                .map(reason -> new Finding("certificate files", listener.getKey().name(), State.DEGRADED,
+                        reason + "; the former certificate stays in use until the next start")));
+        return Stream.concat(expiring().stream(), rejected).toList();
+    }
+
+    private List<Finding> expiring() {
         Instant now = clock.instant();
         return listeners.entrySet().stream().filter(listener -> listener.getValue().expires().isBefore(now.plus(SOON))).map(listener -> {
             Instant expires = listener.getValue().expires();

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -40,6 +42,8 @@ public final class TlsServer {
     private final TlsFiles files;
     private final SslPrincipalMapper names;
     private volatile Loaded loaded;
+    /** Why the files as they are now are not in use; null if they are. */
+    private volatile String rejection;
     /** Both guarded by the monitor. */
     private String state;
     private long looked;
@@ -64,8 +68,10 @@ public final class TlsServer {
     private static Loaded load(TlsFiles files) {
         DefaultSslEngineFactory factory = new DefaultSslEngineFactory();
         try {
-            factory.configure(files.read());
+            Map<String, Object> settings = files.read();
+            factory.configure(settings);
             KeyStore keys = factory.keystore();
+            KeyPairs.check(keys, settings);
             Instant expires = Instant.MAX;
             List<String> hosts = new ArrayList<>();
             for (String alias : Collections.list(keys.aliases())) {
@@ -95,9 +101,11 @@ public final class TlsServer {
                 if (!now.equals(state)) {
                     state = now;
                     try {
-                        loaded = load(files);
+                        loaded = replacement();
+                        rejection = null;
                         LOG.info("the keys for TLS changed; connections that come from now on get the certificate that expires at {}", loaded.expires);
                     } catch (IllegalStateException unusable) {
+                        rejection = unusable.getMessage();
                         LOG.error("{}; the former ones stay in use", unusable.getMessage());
                     }
                 }
@@ -105,6 +113,20 @@ public final class TlsServer {
             }
         }
         return loaded;
+    }
+
+    private Loaded replacement() {
+        Loaded next = load(files);
+        if (next.expires.isBefore(Instant.now()) && next.expires.isBefore(loaded.expires)) {
+            throw new IllegalStateException("the new TLS certificate expired at " + next.expires + "; replace it with a valid one");
+        }
+        return next;
+    }
+
+    /** Why the files that changed last are not in use; empty if they are. */
+    public Optional<String> rejection() {
+        current();
+        return Optional.ofNullable(rejection);
     }
 
     /** For one connection. */

@@ -3,10 +3,13 @@ package io.millrace.broker.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -52,11 +55,17 @@ class TlsServerTest {
         assertThat(second).isAfter(first.plus(Duration.ofDays(9)));
 
         Files.writeString(store, "damaged");
-        Instant end = Instant.now().plusMillis(1_200);
-        while (Instant.now().isBefore(end)) {
-            assertThat(server.expires()).isEqualTo(second);
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+        while (server.rejection().isEmpty()) {
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
+        assertThat(server.expires()).isEqualTo(second);
+
+        KeyStore mixed = KeyStore.getInstance(folder.resolve("next.p12").toFile(), PASSWORD.toCharArray());
+        mixed.setKeyEntry("node", KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate(), PASSWORD.toCharArray(), mixed.getCertificateChain("node"));
+        try (OutputStream file = Files.newOutputStream(store)) {
+            mixed.store(file, PASSWORD.toCharArray());
+        }
+        assertThatThrownBy(() -> server(store)).hasMessageContaining("does not belong to the private key");
         assertThat(server.engine().getUseClientMode()).isFalse();
     }
 
