@@ -193,7 +193,7 @@ class ProtocolTest {
                 ApiVersion produce = response.apiVersion(ApiKeys.PRODUCE.id);
                 assertThat(produce.minVersion()).isZero();
                 assertThat(produce.maxVersion()).isEqualTo((short) 13);
-                assertThat(response.apiVersion(ApiKeys.CONSUMER_GROUP_HEARTBEAT.id)).isNull();
+                assertThat(response.apiVersion(ApiKeys.CONSUMER_GROUP_DESCRIBE.id)).isNull();
                 assertThat(response.apiVersion(ApiKeys.SHARE_FETCH.id)).isNull();
                 if (version >= 3) {
                     assertThat(response.data().finalizedFeatures()).singleElement().satisfies(feature -> {

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -109,14 +111,21 @@ class RightsOfRequestsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "super.users", "User:root",
-                "delegation.token.secret.key", "secret")));
-        try (WireClient root = as("User:root")) {
+        broker = start(data, Map.of());
+    }
+
+    /** A broker with the topic, the group, the transactional id and the token that the rows are about. */
+    static BrokerServer start(Path directory, Map<String, String> more) throws IOException {
+        Map<String, String> settings = new HashMap<>(more);
+        settings.putAll(Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "super.users", "User:root", "delegation.token.secret.key", "secret"));
+        BrokerServer started = BrokerServer.start(BrokerConfig.with(directory, settings));
+        try (WireClient root = as(started, "User:root")) {
             root.call(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_TOPICS.latestVersion(), creation(TOPIC));
             root.call(ApiKeys.INIT_PRODUCER_ID, 4, initialised(ID));
             root.call(ApiKeys.OFFSET_COMMIT, 8, commit());
             root.call(ApiKeys.CREATE_DELEGATION_TOKEN, 3, new CreateDelegationTokenRequestData());
         }
+        return started;
     }
 
     @AfterAll
@@ -125,7 +134,7 @@ class RightsOfRequestsTest {
     }
 
     /** As clients in the process do, who say themselves who they are. */
-    private static WireClient as(String principal) throws IOException {
+    static WireClient as(BrokerServer broker, String principal) throws IOException {
         Map<String, String> settings = broker.clientSettings(principal);
         Matcher secret = Pattern.compile("password=\"([^\"]+)\"").matcher(settings.get("sasl.jaas.config"));
         assertThat(secret.find()).isTrue();
@@ -150,6 +159,7 @@ class RightsOfRequestsTest {
                 row(ApiKeys.API_VERSIONS, new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1")),
                 row(ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("PLAIN")),
                 row(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData()),
+                row(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatRequestData().setGroupId(GROUP)),
                 row(ApiKeys.PRODUCE, produced(), "WRITE TOPIC " + TOPIC),
                 row(ApiKeys.FETCH, fetched(), "READ TOPIC " + TOPIC),
                 row(ApiKeys.LIST_OFFSETS, new ListOffsetsRequestData().setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic().setName(TOPIC)
@@ -261,14 +271,18 @@ class RightsOfRequestsTest {
     }
 
     private static boolean isAllowed(Row row, String principal) throws IOException {
-        try (WireClient client = as(principal)) {
+        return isAllowed(broker, row, principal);
+    }
+
+    static boolean isAllowed(BrokerServer broker, Row row, String principal) throws IOException {
+        try (WireClient client = as(broker, principal)) {
             String answer = client.call(row.api(), version(row.api()), row.request()).toString();
             return !REFUSED.matcher(answer).find() && (row.seen() == null || answer.contains(row.seen()));
         }
     }
 
     /** The newest one that names topics, so that the rows can. */
-    private static short version(ApiKeys api) {
+    static short version(ApiKeys api) {
         return switch (api) {
             case PRODUCE, FETCH -> 12;
             case OFFSET_COMMIT, OFFSET_FETCH -> 9;
@@ -282,7 +296,7 @@ class RightsOfRequestsTest {
     void thereIsARowForEveryRequestThatIsServed() throws IOException {
         Map<ApiKeys, Long> counted = new EnumMap<>(ApiKeys.class);
         rows().forEach(row -> counted.merge(row.api(), 1L, Long::sum));
-        try (WireClient root = as("User:root")) {
+        try (WireClient root = as(broker, "User:root")) {
             ApiVersionsResponseData served = (ApiVersionsResponseData) root.call(ApiKeys.API_VERSIONS, 3,
                     new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1"));
             assertThat(served.apiKeys().stream().map(api -> ApiKeys.forId(api.apiKey()))).isNotEmpty().allMatch(counted::containsKey);

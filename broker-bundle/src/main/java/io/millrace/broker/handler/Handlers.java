@@ -80,6 +80,7 @@ public final class Handlers implements ServedVersions {
                 new IncrementalAlterConfigs(metadata, loggers),
                 new ListConfigResources(metadata),
                 new ElectLeaders(metadata),
+                new ConsumerGroupHeartbeat(),
                 new SaslHandshake(),
                 new SaslAuthenticate(),
                 new CreateDelegationToken(metadata, tokens, clock),

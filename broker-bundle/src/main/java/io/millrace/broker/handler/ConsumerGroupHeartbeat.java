@@ -1,0 +1,28 @@
+package io.millrace.broker.handler;
+
+import io.millrace.broker.request.Answer;
+import io.millrace.broker.request.Call;
+import io.millrace.broker.request.Handler;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
+
+/**
+ * Rejects the consumer group protocol of KIP-848, as a Kafka broker does on which it is disabled. The request is
+ * advertised because librdkafka silently retries forever if it is not, and takes this error as fatal.
+ */
+final class ConsumerGroupHeartbeat implements Handler {
+
+    @Override
+    public ApiKeys api() {
+        return ApiKeys.CONSUMER_GROUP_HEARTBEAT;
+    }
+
+    @Override
+    public Answer handle(Call call) {
+        return Answer.now(new ConsumerGroupHeartbeatResponse(new ConsumerGroupHeartbeatResponseData()
+                .setErrorCode(Errors.UNSUPPORTED_VERSION.code())
+                .setErrorMessage("group.protocol=consumer is not supported; set group.protocol=classic")));
+    }
+}
