@@ -16,6 +16,7 @@ import io.millrace.kernel.archive.Limits;
 import io.millrace.kernel.http.HttpListener;
 import io.millrace.kernel.http.OpenNetwork;
 import io.millrace.kernel.http.HttpListener.Door;
+import io.millrace.kernel.http.PublicUrl;
 import io.millrace.kernel.http.Round;
 import io.millrace.kernel.metrics.Metrics;
 import io.millrace.kernel.plugin.HotDeploy;
@@ -139,7 +140,10 @@ public final class Activator implements BundleActivator {
         if (isEncrypted && access == null) {
             throw new IOException("http.encrypt=true: there is no broker, whose certificate is used");
         }
-        return new Door(Entrance.of(access, config.data().resolve("run"), isEncrypted, Duration.ofMillis(config.getLong("http.session.idle.ms"))), isEncrypted ? access.encryption() : null);
+        PublicUrl publicUrl = PublicUrl.parse(config.get(PublicUrl.KEY));
+        Entrance entrance = Entrance.of(access, config.data().resolve("run"), isEncrypted || publicUrl.isEncrypted(),
+                Duration.ofMillis(config.getLong("http.session.idle.ms")));
+        return new Door(entrance, isEncrypted ? access.encryption() : null, publicUrl);
     }
 
     @Override

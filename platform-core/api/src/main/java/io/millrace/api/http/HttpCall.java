@@ -19,6 +19,7 @@ public record HttpCall(String method, List<String> path, Map<String, List<String
     /** Headers that the server sets itself, and nobody else. */
     public static final String CALLER = "millrace-caller";
     public static final String CLIENT = "millrace-client";
+    public static final String BASE_URL = "millrace-base-url";
 
     /** Who asks, as access rules have it, such as {@code User:ann}; empty where nobody has to log in, and for the platform itself. */
     public Optional<String> caller() {
@@ -28,6 +29,11 @@ public record HttpCall(String method, List<String> path, Map<String, List<String
     /** The client's address. */
     public String client() {
         return headers.getOrDefault(CLIENT, "");
+    }
+
+    /** What links in responses begin with, such as {@code https://example.org/millrace}; no trailing slash. */
+    public String baseUrl() {
+        return headers.getOrDefault(BASE_URL, "http://" + headers.getOrDefault("host", "localhost"));
     }
 
     public Optional<String> parameter(String name) {

@@ -62,9 +62,9 @@ public final class HttpListener implements AutoCloseable {
      *
      * @param encryption null for none
      */
-    public record Door(Entrance entrance, SSLContext encryption) {
+    public record Door(Entrance entrance, SSLContext encryption, PublicUrl publicUrl) {
 
-        static final Door OPEN = new Door(Entrance.OPEN, null);
+        static final Door OPEN = new Door(Entrance.OPEN, null, PublicUrl.NONE);
 
         private String scheme() {
             return encryption == null ? "" : "https://";
@@ -77,7 +77,7 @@ public final class HttpListener implements AutoCloseable {
         this.largestBody = largestBody;
         this.neighbours = neighbours;
         this.door = door;
-        this.sameOrigin = new SameOrigin(servers.getFirst().getAddress().getAddress());
+        this.sameOrigin = new SameOrigin(servers.getFirst().getAddress().getAddress(), door.publicUrl());
         this.requests = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("http-", 0).factory());
     }
 
@@ -136,7 +136,7 @@ public final class HttpListener implements AutoCloseable {
                 return HttpServer.create(address, BACKLOG);
             }
             HttpsServer server = HttpsServer.create(address, BACKLOG);
-            server.setHttpsConfigurator(new HttpsConfigurator(encryption) {
+            server.setHttpsConfigurator(new HttpsConfigurator(new PlainHttpAwareContext(encryption)) {
                 @Override
                 public void configure(HttpsParameters parameters) {
                     SSLParameters taken = encryption.getDefaultSSLParameters();
@@ -201,14 +201,19 @@ public final class HttpListener implements AutoCloseable {
 
     private HttpAnswer answerTo(HttpExchange exchange, Routed routed) {
         String method = exchange.getRequestMethod().toUpperCase(Locale.ROOT);
+        URI uri = door.publicUrl().local(exchange.getRequestURI());
         try {
             Map<String, String> headers = new HashMap<>();
             exchange.getRequestHeaders().forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values)));
-            sameOrigin.check(headers);
+            Target target = Target.of(uri);
+            sameOrigin.check(headers, isPageFile(method, target.path()));
             if (!METHODS.contains(method)) {
                 throw new HttpError(405, "method " + method + " is not served here");
             }
-            Target target = Target.of(exchange.getRequestURI());
+            if (browses(method, headers) && door.publicUrl().lacksSlash(exchange.getRequestURI())) {
+                return new HttpAnswer(303, Map.of("Location", exchange.getRequestURI().getRawPath() + "/"), new byte[0]);
+            }
+            headers.put(HttpCall.BASE_URL, door.publicUrl().orElse(directUrl(headers)));
             String right = method.equals("HEAD") ? "GET" : method;
             String host = exchange.getRemoteAddress().getAddress().getHostAddress();
             if (exchange instanceof HttpsExchange encrypted && door.entrance().isNode(encrypted.getSSLSession())) {
@@ -227,17 +232,27 @@ public final class HttpListener implements AutoCloseable {
             }
             HttpCall call = new HttpCall(method.equals("HEAD") ? "GET" : method, target.path(), target.query(), Map.copyOf(headers),
                     new BoundedBody(exchange.getRequestBody(), limit));
-            HttpAnswer elsewhere = elsewhere(resource.duty(), exchange, call);
+            HttpAnswer elsewhere = elsewhere(resource.duty(), uri, call);
             return elsewhere != null ? elsewhere : resource.handle(call);
         } catch (HttpError e) {
             if (e.status() == UNKNOWN && browses(method, Map.of("accept", String.valueOf(exchange.getRequestHeaders().getFirst("Accept"))))) {
-                return new HttpAnswer(303, Map.of("Location", loginPage(exchange.getRequestURI()), "Cache-Control", "no-store"), new byte[0]);
+                return new HttpAnswer(303, Map.of("Location", loginPage(uri), "Cache-Control", "no-store"), new byte[0]);
             }
             return error(e.status(), e.getMessage());
         } catch (Exception | LinkageError e) {
             LOG.error("{} {} failed", method, exchange.getRequestURI(), e);
             return error(500, e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());
         }
+    }
+
+    private static boolean isPageFile(String method, List<String> path) {
+        return method.equals("GET") && path.size() > 1 && path.getFirst().equals("console") && !path.get(1).equals("data");
+    }
+
+    private String directUrl(Map<String, String> headers) {
+        String host = headers.get("host");
+        return (door.encryption() == null ? "http://" : "https://")
+                + (host == null ? ListenAddress.text(servers.getFirst().getAddress(), "localhost") : host);
     }
 
     /** Relative, since a proxy may have this node below a path of its own. */
@@ -251,10 +266,10 @@ public final class HttpListener implements AutoCloseable {
     }
 
     /** @return null if this node is to answer itself, as one that is alone always does */
-    private HttpAnswer elsewhere(String duty, HttpExchange exchange, HttpCall call) throws InterruptedException {
+    private HttpAnswer elsewhere(String duty, URI target, HttpCall call) throws InterruptedException {
         neighbours.isFromNode(call.headers());
         Cluster cluster = duty == null ? null : neighbours.cluster();
-        return cluster == null ? null : new Forwarding(neighbours).answer(duty, cluster, exchange.getRequestURI(), call);
+        return cluster == null ? null : new Forwarding(neighbours).answer(duty, cluster, target, call);
     }
 
     /** Before everything has started, nobody may take what is still to come for missing. */

@@ -17,21 +17,27 @@ final class SameOrigin {
 
     private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
 
-    private final boolean loopback;
+    private static final String BEHIND_PROXY = "behind a reverse proxy, set " + PublicUrl.KEY + " to the URL that users open";
 
-    SameOrigin(InetAddress bound) {
+    private final boolean loopback;
+    private final PublicUrl publicUrl;
+
+    SameOrigin(InetAddress bound, PublicUrl publicUrl) {
+        this.publicUrl = publicUrl;
         this.loopback = bound.isLoopbackAddress();
     }
 
-    void check(Map<String, String> headers) {
+    /** @param isPageFile whether one of the console's files is asked for, which are the same for everybody */
+    void check(Map<String, String> headers, boolean isPageFile) {
         String host = headers.getOrDefault("host", "");
         String name = PORT.matcher(host).replaceFirst("");
-        if (loopback && !host.isEmpty() && !name.equalsIgnoreCase("localhost") && !LITERAL.matcher(name).matches()) {
-            throw new HttpError(403, "host '" + host + "' is not this listener's; address it as localhost or by its IP address");
+        if (loopback && !host.isEmpty() && !name.equalsIgnoreCase("localhost") && !LITERAL.matcher(name).matches() && !publicUrl.isHost(name)) {
+            throw new HttpError(403, "host '" + host + "' is not this listener's; address it as localhost or by its IP address; " + BEHIND_PROXY);
         }
         String origin = headers.get("origin");
-        if (origin != null && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(host)) {
-            throw new HttpError(403, "requests from pages of " + origin + " are not served");
+        // Behind a proxy that is not configured, the page has to load in order to show this message.
+        if (origin != null && !isPageFile && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(host) && !publicUrl.isOrigin(origin)) {
+            throw new HttpError(403, "requests from pages of " + origin + " are not served; " + BEHIND_PROXY);
         }
         // What a page embeds, such as a picture, carries no origin. Following a link is fine.
         String site = headers.getOrDefault("sec-fetch-site", "none");

@@ -8,6 +8,7 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
+import io.millrace.kernel.access.Entrance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.apache.felix.framework.FrameworkFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -187,6 +189,53 @@ class HttpListenerTest {
                 + "Content-Length: 0\r\nConnection: close\r\n\r\n")).startsWith("HTTP/1.1 " + status + " ");
     }
 
+    private void listenBehindProxy(String publicUrl) throws IOException {
+        listener.close();
+        listener = HttpListener.open(framework.getBundleContext(), "127.0.0.1:0", LARGEST_BODY,
+                new HttpListener.Door(Entrance.OPEN, null, PublicUrl.parse(publicUrl)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://example.org/millrace/, /plugins, 127.0.0.1:1, https://example.org, https://example.org/millrace",
+        "https://example.org/millrace, /millrace/plugins, example.org, https://example.org, https://example.org/millrace",
+        "HTTPS://Example.org:443, /plugins, example.org:443, https://example.org, https://example.org",
+        "http://example.org:8080, /plugins, example.org, http://example.org:8080, http://example.org:8080",
+        "https://example.org/plugins, /plugins, example.org, https://example.org, https://example.org/plugins",
+        "'', /plugins, localhost:1, http://localhost:1, http://localhost:1",
+        "https://example.org, /plugins, 127.0.0.1:1, http://example.org, set http.public.url",
+        "https://example.org, /plugins, 127.0.0.1:1, https://example.org.evil.example, set http.public.url",
+        "https://example.org, /plugins, evil.example, https://example.org, set http.public.url",
+        "'', /plugins, example.org, https://example.org, set http.public.url",
+    })
+    void aProxyIsServedAtThePublicUrlOnly(String publicUrl, String path, String host, String origin, String expected) throws Exception {
+        listenBehindProxy(publicUrl);
+        serve(call -> text("<" + call.baseUrl() + ">"), "plugins");
+        assertThat(raw("POST " + path + " HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin
+                + "\r\nMillrace-Base-Url: forged\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"))
+                .contains(expected.startsWith("http") ? "<" + expected + ">" : expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"example.org", "ftp://example.org", "https://ann:secret@example.org", "https://example.org/?a", "'https://a.org, https://b.org'"})
+    void aMalformedPublicUrlIsRejected(String setting) {
+        assertThatThrownBy(() -> PublicUrl.parse(setting)).hasMessageStartingWith("http.public.url must be").hasMessageNotContaining("secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "GET /console/?a=1 | text/html | 307 | Location: https://localhost:1/console/?a=1",
+        "GET /connectors | */* | 400 | use https://",
+        "POST /connectors | text/html | 400 | use https://",
+    })
+    void plainHttpOnTheEncryptedPortIsPointedToHttps(String request, String accept, int status, String expected) throws Exception {
+        try (HttpListener encrypted = HttpListener.open(framework.getBundleContext(), "127.0.0.1:0", LARGEST_BODY,
+                new HttpListener.Door(Entrance.OPEN, SSLContext.getDefault(), PublicUrl.NONE))) {
+            assertThat(raw(URI.create(encrypted.address()).getPort(), request + " HTTP/1.1\r\nHost: localhost:1\r\nAccept: " + accept + "\r\n\r\n"))
+                    .startsWith("HTTP/1.1 " + status + " ").contains(expected);
+        }
+    }
+
     @Test
     void aBadlyEncodedTargetIsRefusedAndTheListenerServesOn() throws Exception {
         serve(call -> text("ok"), "a");
@@ -226,7 +275,10 @@ class HttpListenerTest {
     }
 
     private String raw(String request) throws IOException {
-        int port = URI.create("http://" + listener.address()).getPort();
+        return raw(URI.create("http://" + listener.address()).getPort(), request);
+    }
+
+    private static String raw(int port, String request) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", port); OutputStream out = socket.getOutputStream()) {
             out.write(request.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
