@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Optional<HostPort> told) {
 
     static final String USUAL = "PLAINTEXT";
+    static final String CLIENT_AUTH = "ssl.client.auth";
     private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
     private static final String KEY = "listeners";
     private static final String PROTOCOL = "listen.protocol";
@@ -164,12 +165,22 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
 
     /** Whether clients have to say who they are: by a login, or by a certificate. */
     boolean isAuthenticated(BrokerConfig config) {
-        return hasLogins() || protocol == SecurityProtocol.SSL && "required".equals(setting(config, "ssl.client.auth"));
+        return hasLogins() || protocol == SecurityProtocol.SSL && "required".equals(clientAuth(config));
+    }
+
+    /** As in Kafka (KIP-684), a SASL listener asks for client certificates only if its own key says so. */
+    String clientAuth(BrokerConfig config) {
+        return hasLogins() ? config.values().getOrDefault(key(CLIENT_AUTH), "none") : setting(config, CLIENT_AUTH);
+    }
+
+    /** The key that sets something for this listener alone. */
+    String key(String key) {
+        return "listener.name." + name.toLowerCase(Locale.ROOT) + "." + key;
     }
 
     /** What is set for the listener, or else for all. */
     String setting(BrokerConfig config, String key) {
-        return config.values().getOrDefault("listener.name." + name.toLowerCase(Locale.ROOT) + "." + key, config.get(key));
+        return config.values().getOrDefault(key(key), config.get(key));
     }
 
     @Override

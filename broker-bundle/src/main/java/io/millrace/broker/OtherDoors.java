@@ -4,16 +4,19 @@ import io.millrace.api.broker.Access;
 import io.millrace.broker.access.Audit;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Caller;
+import io.millrace.broker.access.Revocation;
 import io.millrace.broker.access.RuleText;
 import io.millrace.broker.login.UserChanges;
 import io.millrace.broker.login.Users;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.MetadataRecord.ValueSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -28,6 +31,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** Opens the node's other doors by the users and rules of Kafka clients. */
 record OtherDoors(Security security, ClusterMetadata metadata) implements Access {
+
+    private static final Pattern TOPICS = Pattern.compile("[A-Za-z0-9._-]{0,249}\\*?");
 
     @Override
     public boolean isClosed() {
@@ -54,6 +59,9 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
 
     @Override
     public boolean allows(String principal, String host, Wish wish, String request) {
+        if (security.isClosed() && principal.equals(KafkaPrincipal.ANONYMOUS.toString())) {
+            return allowsAnonymous(host, wish, request);
+        }
         int colon = principal.indexOf(':');
         Caller caller = new Caller(new KafkaPrincipal(principal.substring(0, colon), principal.substring(colon + 1)), host, security.authorizer().orElse(null));
         try {
@@ -62,6 +70,22 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
         } catch (ApiException refused) {
             return false;
         }
+    }
+
+    /** "Not forbidden" is not "logged in": without a login it takes an ACL that names the anonymous user. */
+    private boolean allowsAnonymous(String host, Wish wish, String request) {
+        Authorizer acls = security.authorizer().orElse(null);
+        Caller anonymous = new Caller(KafkaPrincipal.ANONYMOUS, host, acls);
+        AclOperation operation = AclOperation.valueOf(wish.operation());
+        ResourceType type = ResourceType.valueOf(wish.type());
+        boolean allowed = acls != null && acls.grantsByName(anonymous.name(), host, operation, type, wish.resource());
+        Audit.tell(anonymous, allowed, operation, type, wish.resource(), request);
+        return allowed;
+    }
+
+    @Override
+    public boolean dependsOnHost(String principal) {
+        return security.authorizer().filter(acls -> acls.rules().dependOnHost(principal)).isPresent();
     }
 
     @Override
@@ -100,12 +124,19 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
             throw new IllegalArgumentException("there are no access rules here, as clients need not log in; leave them out, or see 'millrace secure'");
         }
         checkName(user);
+        if (user.equals("*") || user.equals(KafkaPrincipal.ANONYMOUS.getName())) {
+            throw new IllegalArgumentException("ACLs for User:" + user + " would apply to other clients too; choose another name");
+        }
         String principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user).toString();
         List<ValueSet> rules = wishes.stream().distinct().map(wish -> {
             boolean isPrefix = wish.resource().length() > 1 && wish.resource().endsWith("*");
             String name = isPrefix ? wish.resource().substring(0, wish.resource().length() - 1) : wish.resource();
             if (name.isBlank()) {
                 throw new IllegalArgumentException("a topic has a name; * stands for all");
+            }
+            if (wish.type().equals(ResourceType.TOPIC.name()) && !TOPICS.matcher(wish.resource()).matches()) {
+                throw new IllegalArgumentException("no topic can be named '" + wish.resource() + "': a name has up to 249"
+                        + " letters, digits, '.', '_' and '-', and a final * makes it a prefix; list several topics one by one");
             }
             return new ValueSet(Authorizer.KIND, RuleText.of(new AclBinding(new ResourcePattern(ResourceType.valueOf(wish.type()), name, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL),
                     new AccessControlEntry(principal, "*", AclOperation.valueOf(wish.operation()), AclPermissionType.ALLOW))), new byte[0]);
@@ -126,7 +157,12 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
         AtomicBoolean existed = new AtomicBoolean();
         metadata.decide(now -> {
             existed.set(Users.all(now).containsKey(name));
-            return UserChanges.removal(name, now);
+            List<MetadataRecord> records = new ArrayList<>(UserChanges.removal(name, now));
+            // The ACLs of User:* are everybody's, even if somebody has that name.
+            if (existed.get() && !name.equals("*")) {
+                records.addAll(Revocation.of(name, now, security.authorizer()));
+            }
+            return records;
         });
         return existed.get();
     }

@@ -6,6 +6,7 @@ import io.millrace.broker.access.Caller;
 import io.millrace.broker.audit.AuditTopic;
 import io.millrace.broker.delegation.TokenLogins;
 import io.millrace.broker.login.PlatformLogins;
+import io.millrace.broker.login.RemotePrincipal;
 import io.millrace.broker.login.Tokens;
 import io.millrace.broker.login.UserLogins;
 import io.millrace.broker.login.Users;
@@ -37,6 +38,8 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Encryption, logins and access rules, put together as the configuration says. There are rules as soon as clients of some listener have to say who they
@@ -44,6 +47,7 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  */
 final class Security {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Security.class);
     private static final String AUDIT_TOPIC = "audit.log.topic";
     private static final String AUTHORIZER = "authorizer.class.name";
     private static final String OF_TOKENS = "sasl.oauthbearer.";
@@ -82,6 +86,7 @@ final class Security {
         boolean hasTokens = listeners.stream().filter(ClientListener::hasLogins).flatMap(listener -> mechanisms(listener).stream()).toList().contains(Tokens.MECHANISM);
         this.tokens = hasTokens ? new Tokens(config.values().entrySet().stream().filter(setting -> setting.getKey().startsWith(OF_TOKENS))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))) : null;
+        SecuredMarker.reconcile(config, isClosed);
     }
 
     private static boolean hasRules(BrokerConfig config, List<ClientListener> listeners) {
@@ -108,7 +113,12 @@ final class Security {
     }
 
     private TlsServer encrypted(ClientListener listener) {
-        Map<String, String> settings = tlsSettings(key -> listener.setting(config, key));
+        Map<String, String> settings = new HashMap<>(tlsSettings(key -> listener.setting(config, key)));
+        settings.put(ClientListener.CLIENT_AUTH, listener.clientAuth(config));
+        if (!listener.clientAuth(config).equals(listener.setting(config, ClientListener.CLIENT_AUTH))) {
+            LOG.warn("{}={} does not apply to listener {}, whose clients log in by SASL; to ask them for a certificate too, set {}",
+                    ClientListener.CLIENT_AUTH, config.get(ClientListener.CLIENT_AUTH), listener, listener.key(ClientListener.CLIENT_AUTH));
+        }
         try {
             return new TlsServer(new TlsFiles(settings), settings.get("ssl.principal.mapping.rules"));
         } catch (IllegalStateException unusable) {
@@ -243,7 +253,8 @@ final class Security {
 
     Callers callers() {
         Authorizer rules = authorizer.orElse(null);
-        return platform == null ? (_, _) -> Caller.ANYBODY : (principal, address) -> new Caller(principal, address.getHostAddress(), rules);
+        return platform == null ? (_, _) -> Caller.ANYBODY : (principal, address) -> principal instanceof RemotePrincipal remote
+                ? new Caller(remote.plain(), remote.host(), rules) : new Caller(principal, address.getHostAddress(), rules);
     }
 
     /** What a client in this process needs beside the address. */

@@ -49,6 +49,16 @@ class ClientListenerTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '>', value = {
+        "listen.protocol=SSL ssl.client.auth=required > required",
+        "listen.protocol=SASL_SSL ssl.client.auth=required > none",
+        "listen.protocol=SASL_SSL listener.name.sasl_ssl.ssl.client.auth=required > required"})
+    void aSaslListenerAsksForCertificatesOnlyByItsOwnKey(String settings, String expected) {
+        BrokerConfig config = config(settings);
+        assertThat(ClientListener.all(config).getFirst().clientAuth(config)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '>', value = {
         "listen=0.0.0.0:9092 > lets other machines in without encryption and authentication",
         "listeners=PLAINTEXT://:9092 > lets other machines in without encryption and authentication",
         "listeners=SSL://0.0.0.0:9092 > lets other machines in",

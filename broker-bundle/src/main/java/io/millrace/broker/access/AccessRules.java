@@ -69,10 +69,13 @@ public final class AccessRules {
 
     private final List<AclBinding> all;
     private final Map<ResourceType, OfType> byType = new EnumMap<>(ResourceType.class);
+    private final Set<String> limitedByHost = new HashSet<>();
 
     public AccessRules(Collection<AclBinding> rules) {
         this.all = List.copyOf(rules);
         all.forEach(rule -> byType.computeIfAbsent(rule.pattern().resourceType(), _ -> new OfType()).add(rule));
+        all.stream().map(AclBinding::entry).filter(rule -> !rule.host().equals(HostPatterns.ANY))
+                .forEach(rule -> limitedByHost.add(rule.principal()));
     }
 
     public List<AclBinding> all() {
@@ -102,7 +105,30 @@ public final class AccessRules {
     }
 
     private static boolean isAbout(AccessControlEntry rule, String who, String host) {
-        return (rule.principal().equals(who) || rule.principal().equals(ANYBODY)) && (rule.host().equals(ANY) || rule.host().equals(host));
+        return (rule.principal().equals(who) || rule.principal().equals(ANYBODY)) && HostPatterns.matches(rule.host(), host);
+    }
+
+    /** Whether an ACL that names the principal itself, not {@code User:*}, allows it. Ignores ACLs that deny. */
+    boolean allowsByPrincipal(String who, String host, AclOperation wish, ResourceType type, String name) {
+        OfType rules = byType.get(type);
+        return rules != null && rules.about(name).stream().flatMap(List::stream)
+                .anyMatch(rule -> rule.principal().equals(who) && allows(rule, who, host, wish));
+    }
+
+    /** Whether an ACL that names the resource itself, not a prefix or {@code *}, allows it. Ignores ACLs that deny. */
+    boolean allowsByResource(String who, String host, AclOperation wish, ResourceType type, String name) {
+        OfType rules = byType.get(type);
+        return rules != null
+                && rules.literal.getOrDefault(name, List.of()).stream().anyMatch(rule -> allows(rule, who, host, wish));
+    }
+
+    private static boolean allows(AccessControlEntry rule, String who, String host, AclOperation wish) {
+        return rule.permissionType() == AclPermissionType.ALLOW && isAbout(rule, who, host) && covers(rule, wish);
+    }
+
+    /** Whether an ACL that applies to the principal names a host. */
+    public boolean dependOnHost(String who) {
+        return limitedByHost.contains(who) || limitedByHost.contains(ANYBODY);
     }
 
     /** Whoever may read may also look; who may not read may still look. */

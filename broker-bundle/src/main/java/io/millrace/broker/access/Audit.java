@@ -48,7 +48,7 @@ public final class Audit {
     private Audit() {
     }
 
-    static void tell(Caller caller, boolean allowed, AclOperation wish, ResourceType type, String resource, String request) {
+    public static void tell(Caller caller, boolean allowed, AclOperation wish, ResourceType type, String resource, String request) {
         if (allowed && USUAL.contains(wish)) {
             return;
         }

@@ -53,6 +53,27 @@ public final class Authorizer {
         if (isFree(caller)) {
             return true;
         }
+        boolean allowed = allowsByRules(caller, wish, type, name);
+        if (!allowed || !PlatformTopicRights.protects(type, name) || isWork(caller, wish, type)) {
+            return allowed;
+        }
+        return rules().allowsByResource(caller.name(), caller.host(), wish, type, name)
+                || allowsByRules(caller, PlatformTopicRights.onCluster(wish, name), ResourceType.CLUSTER, Caller.CLUSTER);
+    }
+
+    /** Whether an ACL grants it to this very principal. Defaults, {@code User:*} and super users do not count. */
+    public boolean grantsByName(String principal, String host, AclOperation wish, ResourceType type, String name) {
+        AccessRules rules = rules();
+        return rules.allowsByPrincipal(principal, host, wish, type, name)
+                && rules.decide(principal, host, wish, type, name) == AccessRules.Verdict.ALLOWED;
+    }
+
+    /** {@code allow.everyone.if.no.acl.found}. */
+    boolean allowsWithoutRules() {
+        return allowsWithoutRules;
+    }
+
+    private boolean allowsByRules(Caller caller, AclOperation wish, ResourceType type, String name) {
         return switch (rules().decide(caller.name(), caller.host(), wish, type, name)) {
             case ALLOWED -> true;
             case DENIED -> false;

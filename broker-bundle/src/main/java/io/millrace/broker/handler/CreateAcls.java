@@ -1,7 +1,9 @@
 package io.millrace.broker.handler;
 
+import io.millrace.broker.access.Audit;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Caller;
+import io.millrace.broker.access.HostPatterns;
 import io.millrace.broker.access.RuleText;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord.ValueSet;
@@ -24,10 +26,13 @@ import org.apache.kafka.common.requests.CreateAclsResponse;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Adds access rules; on return they are durable and in force. */
 final class CreateAcls implements Handler {
 
+    private static final Logger LOG = LoggerFactory.getLogger(CreateAcls.class);
     private static final int LONGEST = 10_000;
 
     private final ClusterMetadata metadata;
@@ -56,6 +61,10 @@ final class CreateAcls implements Handler {
                 AclBinding rule = checked(CreateAclsRequest.aclBinding(creation));
                 added.add(new ValueSet(Authorizer.KIND, RuleText.of(rule), new byte[0]));
                 call.did("add " + rule);
+                if (!HostPatterns.canMatch(rule.entry().host())) {
+                    LOG.warn("the ACL for host '{}' matches no client: write an IP address, a CIDR block or *",
+                            Audit.line(rule.entry().host()));
+                }
             } catch (RuntimeException refused) {
                 Errors error = Failure.of(call, creation, refused);
                 result.setErrorCode(error.code()).setErrorMessage(Failure.message(error, refused));
@@ -79,9 +88,7 @@ final class CreateAcls implements Handler {
         if (resource.name().length() + rule.entry().principal().length() > LONGEST) {
             throw new InvalidRequestException("the names of the resource and the principal have more than " + LONGEST + " letters together");
         }
-        if (rule.entry().host().isEmpty() || rule.entry().host().indexOf(' ') >= 0) {
-            throw new InvalidRequestException("host '" + rule.entry().host() + "' is neither an address nor *");
-        }
+        HostPatterns.validate(rule.entry().host());
         try {
             SecurityUtils.parseKafkaPrincipal(rule.entry().principal());
         } catch (IllegalArgumentException wrong) {

@@ -1,5 +1,6 @@
 package io.millrace.broker.login;
 
+import io.millrace.api.broker.Identity;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -79,8 +80,9 @@ public final class PlatformLogins implements Logins {
 
     @Override
     public KafkaPrincipal principal(SaslServer complete) {
-        String principal = complete.getAuthorizationID();
-        int colon = principal.indexOf(':');
-        return new KafkaPrincipal(principal.substring(0, colon), principal.substring(colon + 1));
+        Identity identity = Identity.parse(complete.getAuthorizationID());
+        String[] parts = identity.principal().split(":", 2);
+        return identity.host().isEmpty() ? new KafkaPrincipal(parts[0], parts[1])
+                : new RemotePrincipal(parts[0], parts[1], identity.host());
     }
 }

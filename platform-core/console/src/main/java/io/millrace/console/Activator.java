@@ -1,5 +1,6 @@
 package io.millrace.console;
 
+import io.millrace.api.broker.Access;
 import io.millrace.api.broker.Broker;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.http.HttpResource;
@@ -10,6 +11,7 @@ import io.millrace.console.proxy.RestProxy;
 import java.util.Set;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 
 /** Says where the console is; what is behind it is made when somebody comes. */
@@ -25,11 +27,17 @@ public final class Activator implements BundleActivator {
     public void start(BundleContext started) {
         context = started;
         page.made(() -> new PageFiles(context.getBundle()));
-        data.made(() -> new CallersResource(data.paths(), this::clients, clients -> new PageData(context, NodeConfig.of(context), clients)));
-        proxy.made(() -> new CallersResource(proxy.paths(), this::clients, RestProxy::new));
+        data.made(() -> new CallersResource(data.paths(), this::access, false, this::clients,
+                clients -> new PageData(context, NodeConfig.of(context), clients)));
+        proxy.made(() -> new CallersResource(proxy.paths(), this::access, true, this::clients, RestProxy::new));
         for (LazyResource resource : new LazyResource[] {page, data, proxy}) {
             context.registerService(HttpResource.class, resource, null);
         }
+    }
+
+    private Access access() {
+        ServiceReference<Access> reference = context.getServiceReference(Access.class);
+        return reference == null ? null : context.getService(reference);
     }
 
     private synchronized KafkaClients clients(String principal) {

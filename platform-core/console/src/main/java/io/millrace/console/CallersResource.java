@@ -1,5 +1,7 @@
 package io.millrace.console;
 
+import io.millrace.api.broker.Access;
+import io.millrace.api.broker.Identity;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +29,8 @@ final class CallersResource implements HttpResource, AutoCloseable {
     /** Where nobody has to log in. */
     private static final String PLATFORM = "Platform:console";
     private static final String ANONYMOUS = "User:ANONYMOUS";
+    /** What the audit log says in place of an address, for clients that a user's machines share. */
+    private static final String ANY_ADDRESS = "HTTP";
     /** Each has some connections and threads. */
     private static final int MOST = 50;
     /** Longer than consumers of HTTP clients live without a request. */
@@ -63,11 +68,21 @@ final class CallersResource implements HttpResource, AutoCloseable {
     private final Set<String> paths;
     private final Function<String, KafkaClients> clients;
     private final Function<KafkaClients, HttpResource> maker;
-    /** By principal, the one that asked longest ago first. Guarded by the monitor. */
+    private final Supplier<Access> access;
+    private final boolean sharesClients;
+    /** By identity, the one that asked longest ago first. Guarded by the monitor. */
     private final Map<String, Own> callers = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** @param clients makes those of a principal */
-    CallersResource(Set<String> paths, Function<String, KafkaClients> clients, Function<KafkaClients, HttpResource> maker) {
+    /**
+     * @param access        gives null if there is no built-in broker
+     * @param sharesClients whether a user has the same clients at all addresses, as long as no ACL tells those apart: an
+     *                      application may run on many machines, and continue with a consumer on another one
+     * @param clients       makes those of an {@link Identity#login}
+     */
+    CallersResource(Set<String> paths, Supplier<Access> access, boolean sharesClients, Function<String, KafkaClients> clients,
+            Function<KafkaClients, HttpResource> maker) {
+        this.access = access;
+        this.sharesClients = sharesClients;
         this.paths = paths;
         this.clients = clients;
         this.maker = maker;
@@ -84,7 +99,7 @@ final class CallersResource implements HttpResource, AutoCloseable {
         if (caller.equals(ANONYMOUS)) {
             throw new HttpError(401, "log in: send a name and password (HTTP Basic)");
         }
-        Own own = take(caller);
+        Own own = take(identity(caller, call).login());
         try {
             return own.resource.handle(call);
         } finally {
@@ -93,6 +108,15 @@ final class CallersResource implements HttpResource, AutoCloseable {
                 own.usedAt = System.nanoTime();
             }
         }
+    }
+
+    /** ACL hosts and the audit log are about the caller's address, not that of the clients in this process. */
+    private Identity identity(String caller, HttpCall call) {
+        Access acls = access.get();
+        if (call.caller().isEmpty() || acls == null) {
+            return new Identity(caller, "");
+        }
+        return new Identity(caller, sharesClients && !acls.dependsOnHost(caller) ? ANY_ADDRESS : call.client());
     }
 
     private synchronized Own take(String caller) {

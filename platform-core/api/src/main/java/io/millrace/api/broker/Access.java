@@ -44,12 +44,17 @@ public interface Access {
     Optional<String> logInByToken(String token, String host);
 
     /**
-     * Goes into the audit log.
+     * Goes into the audit log. {@code User:ANONYMOUS} is allowed only what an ACL grants to that very name.
      *
      * @param principal one of {@link #logIn}, {@code User:ANONYMOUS}, or {@code Platform:NAME} for what the platform does for whoever operates it
      * @param request   what it is wanted for
      */
     boolean allows(String principal, String host, Wish wish, String request);
+
+    /** Whether what the principal may do can depend on its address, because an ACL that applies to it names a host. */
+    default boolean dependsOnHost(String principal) {
+        return true;
+    }
 
     /**
      * For servers with this node's certificate; those who connect after the certificate changed get the new one.
@@ -86,6 +91,10 @@ public interface Access {
      */
     void allow(String user, List<Wish> wishes);
 
-    /** @return whether there was such a user. Access rules about it stay. */
+    /**
+     * Also deletes the ACLs that allow the user anything, so that the next user of that name does not inherit them.
+     *
+     * @return whether there was such a user
+     */
     boolean removeUser(String name);
 }

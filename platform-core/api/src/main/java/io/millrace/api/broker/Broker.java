@@ -25,7 +25,7 @@ public interface Broker {
      * of this process, so nobody is to be shown it.
      *
      * @param principal as whom the client works, as access rules have it: {@code Connector:NAME}, {@code Job:NAME}, or {@code Platform:NAME} for what the platform
-     *                  does for itself
+     *                  does for itself; or the {@link Identity#login} of a caller elsewhere
      */
     default Map<String, String> clientSettings(String principal) {
         return Map.of("bootstrap.servers", bootstrapServers());

@@ -43,6 +43,11 @@ public final class KafkaClients implements AutoCloseable {
         this.principal = principal;
     }
 
+    /** As whom they work: an {@link io.millrace.api.broker.Identity#login}. */
+    public String principal() {
+        return principal;
+    }
+
     /** @throws HttpError as long as it does not accept connections */
     public Broker broker() {
         Broker broker = brokers.get();

@@ -3,6 +3,7 @@ package io.millrace.console.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.broker.Identity;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.record.RecordConverters;
 import io.millrace.api.record.RecordConverters.Choice;
@@ -10,6 +11,7 @@ import io.millrace.api.record.RecordConverters.Content;
 import io.millrace.api.record.RecordConverters.Part;
 import io.millrace.api.record.RecordConverters.Reading;
 import io.millrace.api.record.RecordConverters.Writing;
+import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,9 +45,11 @@ final class Converters {
     private static final Column AS_THEY_ARE = new Column(null, List.of());
 
     private final BundleContext context;
+    private final ConverterRights rights;
 
-    Converters(BundleContext context) {
+    Converters(BundleContext context, KafkaClients clients) {
         this.context = context;
+        this.rights = new ConverterRights(context, Identity.parse(clients.principal()));
     }
 
     private Optional<RecordConverters> service() {
@@ -59,13 +63,14 @@ final class Converters {
         return answer;
     }
 
-    private static Optional<Choice> choice(RecordConverters converters, String topic, Part part, JsonNode wish) {
+    private Optional<Choice> choice(RecordConverters converters, String topic, Part part, JsonNode wish) {
         if (!wish.isObject()) {
             return converters.used(topic, part);
         }
         String name = wish.path("name").asText().strip();
         Map<String, String> settings = new HashMap<>();
         wish.path("settings").properties().forEach(setting -> settings.put(setting.getKey(), setting.getValue().asText()));
+        rights.checkSettings(settings);
         return name.isEmpty() ? Optional.empty() : Optional.of(settings.isEmpty() ? converters.named(name, part) : new Choice(name, settings, ""));
     }
 
@@ -107,6 +112,7 @@ final class Converters {
      * @param asked records with {@code key}, {@code value} and {@code headers} in base64, each of them null or missing where it is not to be read
      */
     ObjectNode read(String topic, ObjectNode asked) throws IOException, InterruptedException {
+        rights.checkTopic("READ", topic);
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         for (JsonNode one : asked.path("records")) {
             RecordHeaders headers = new RecordHeaders();
@@ -159,6 +165,7 @@ final class Converters {
     }
 
     private List<Writing> writings(String topic, Part part, JsonNode wishes, List<String> json, List<ConsumerRecord<byte[], byte[]>> known) throws InterruptedException {
+        rights.checkTopic("WRITE", topic);
         RecordConverters converters = service().orElseThrow(() -> new HttpError(503, "connectors are starting or stopping, and converters with them; try again in a moment"));
         Choice choice = choice(converters, topic, part, wish(wishes, part)).orElseThrow(() -> new HttpError(422, "there is no converter for " + topic + ": no connector of it has a "
                 + name(part) + ".converter that a plugin brings, nor has the node"));

@@ -37,7 +37,7 @@ public final class PageData implements HttpResource {
         TopicSettings settings = new TopicSettings(clients);
         Groups groups = new Groups(clients, topics);
         GroupReset reset = new GroupReset(clients);
-        Converters converters = new Converters(context);
+        Converters converters = new Converters(context, clients);
         Records records = new Records(clients, converters);
         NodeFigures figures = new NodeFigures(clients, traffic, disks);
         MavenPlugins plugins = new MavenPlugins(context, config.home().resolve("lib/maven"), config.data().resolve("plugins/uploads"));

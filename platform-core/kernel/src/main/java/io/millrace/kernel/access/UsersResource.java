@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * {@code /users}: GET lists; {@code /users/{name}}: PUT adds the user or changes the password, {@code {"password": ..., "read": [...], "write": [...]}} with
- * topics to read and to write, both if wanted; DELETE removes.
+ * topics to read and to write, both if wanted; DELETE removes the user and what ACLs allow it.
  */
 public final class UsersResource implements HttpResource {
 
@@ -85,10 +85,31 @@ public final class UsersResource implements HttpResource {
         return wishes;
     }
 
+    /** Before anything changes: ACLs that outlive a rejected request would go to a later user of that name. */
+    private static void checkFields(JsonNode body) {
+        body.properties().forEach(field -> {
+            JsonNode value = field.getValue();
+            switch (field.getKey()) {
+                case "password" -> {
+                    if (value.asText().isBlank() || value.asText().chars().anyMatch(Character::isISOControl)) {
+                        throw new HttpError(400, "a password must not be blank, and have no control characters such as line ends");
+                    }
+                }
+                case "read", "write" -> {
+                    if (!value.isNull() && !(value.isArray() && value.valueStream().allMatch(JsonNode::isTextual))) {
+                        throw new HttpError(400, "the field " + field.getKey() + " must be a list of topic names");
+                    }
+                }
+                default -> throw new HttpError(400, "unknown field " + field.getKey() + "; a user has password, read and write");
+            }
+        });
+    }
+
     private static JsonNode body(HttpCall call) throws IOException {
         try {
             JsonNode body = JSON.readTree(call.body());
             if (body.path("password").isTextual()) {
+                checkFields(body);
                 return body;
             }
         } catch (JsonProcessingException _) {

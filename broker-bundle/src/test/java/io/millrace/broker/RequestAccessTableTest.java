@@ -1,0 +1,92 @@
+package io.millrace.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.api.broker.Access.Wish;
+import io.millrace.broker.RightsOfRequestsTest.Row;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Sends every Kafka request without a login, as a user without ACLs, as a reader and as an administrator, under each
+ * authorizer setting. The table is that of {@link RightsOfRequestsTest}, which fails on an API that has no row.
+ */
+class RequestAccessTableTest {
+
+    private static final Set<ApiKeys> BEFORE_LOGIN =
+            EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
+    /** What {@code user add --read orders} grants, and the Describe that follows from it. */
+    private static final Predicate<String> OF_READER = right -> right.matches("(READ|DESCRIBE) (TOPIC orders|GROUP .*)");
+
+    enum Setting {
+        DEFAULT(Map.of(), _ -> false),
+        NO_AUTHORIZER(Map.of("authorizer.class.name", ""), _ -> true),
+        /** Only the reader's resources have ACLs. */
+        ALLOW_IF_NO_ACL(Map.of("allow.everyone.if.no.acl.found", "true"),
+                right -> !right.matches("\\w+ (TOPIC orders|GROUP .*)"));
+
+        private final Map<String, String> values;
+        private final Predicate<String> ofEveryUser;
+
+        Setting(Map<String, String> values, Predicate<String> ofEveryUser) {
+            this.values = values;
+            this.ofEveryUser = ofEveryUser;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyRequestIsServedToExactlyThoseWhoMay(Setting setting, @TempDir Path data) throws IOException {
+        List<String> wrong = new ArrayList<>();
+        try (BrokerServer broker = RightsOfRequestsTest.start(data, setting.values)) {
+            if (setting != Setting.NO_AUTHORIZER) {
+                broker.access().allow("reader", List.of(new Wish("READ", "TOPIC", "orders"), new Wish("READ", "GROUP", "*")));
+            }
+            Map<String, Predicate<String>> users = Map.of("User:nobody", setting.ofEveryUser,
+                    "User:reader", setting.ofEveryUser.or(OF_READER), "User:root", _ -> true);
+            for (Row row : RightsOfRequestsTest.rows().toList()) {
+                if (!BEFORE_LOGIN.contains(row.api()) && isAnsweredWithoutLogin(broker, row)) {
+                    wrong.add(row + " is answered without a login");
+                }
+                for (Map.Entry<String, Predicate<String>> user : users.entrySet()) {
+                    boolean allowed = RightsOfRequestsTest.isAllowed(broker, served(row), user.getKey());
+                    if (allowed != may(served(row), user.getValue())) {
+                        wrong.add(row + (allowed ? " is served to " : " is refused to ") + user.getKey());
+                    }
+                }
+            }
+        }
+        assertThat(wrong).isEmpty();
+    }
+
+    /** DescribeCluster is for everybody; its row is about the operations in the response. */
+    private static Row served(Row row) {
+        return row.api() == ApiKeys.DESCRIBE_CLUSTER ? new Row(row.api(), row.request(), List.of(), null) : row;
+    }
+
+    private static boolean may(Row row, Predicate<String> rights) {
+        // As in Kafka, whoever may describe the cluster sees all groups.
+        return row.least().stream().allMatch(rights)
+                || row.api() == ApiKeys.LIST_GROUPS && rights.test("DESCRIBE CLUSTER kafka-cluster");
+    }
+
+    private static boolean isAnsweredWithoutLogin(BrokerServer broker, Row row) throws IOException {
+        try (WireClient client = new WireClient(broker.advertised())) {
+            client.call(row.api(), RightsOfRequestsTest.version(row.api()), row.request());
+            return true;
+        } catch (EOFException _) {
+            return false;
+        }
+    }
+}
