@@ -5,36 +5,53 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * When each member last answered this one as its leader. The quorum's thread knows that, too, and steps down when a majority is silent; but not while it
- * waits for a disk that hangs. Thread-safe.
+ * The leader's lease (thesis, 6.4.1): a member that answers votes for nobody else during the shortest election timeout,
+ * which cannot have begun before the leader sent its message. It is kept outside the quorum's thread, so that it also
+ * expires while that thread waits for a disk. Thread-safe.
  */
 final class Backing {
 
-    private record Answer(long term, long at) {
-    }
+    private record Promise(long term, long until) {
 
-    private final Uuid self;
-    private final long longestSilence;
-    private final Map<Uuid, Answer> answers = new ConcurrentHashMap<>();
-
-    Backing(Uuid self, Settings settings) {
-        this.self = self;
-        this.longestSilence = settings.longestSilence();
-    }
-
-    void heard(Member from, Message message, long now) {
-        if (message instanceof Message.Appended || message instanceof Message.Received) {
-            answers.merge(from.id(), new Answer(message.term(), now), (known, next) -> next.term < known.term ? known : next);
+        Promise later(Promise other) {
+            return other.term > term || other.term == term && other.until > until ? other : this;
         }
     }
 
-    /** Whether this member leads, and a majority has said so not long ago. */
+    private final Uuid self;
+    private final Settings settings;
+    private final Rules rules;
+    private final Map<Uuid, Promise> promises = new ConcurrentHashMap<>();
+    private volatile long handedOver = -1;
+
+    Backing(Uuid self, Settings settings, Rules rules) {
+        this.self = self;
+        this.settings = settings;
+        this.rules = rules;
+    }
+
+    void heard(Member from, Message message, long now) {
+        if (message instanceof Message.Answer answer) {
+            long until = rules.leaseEnd(Rounds.sentAt(answer.round()), now, settings);
+            promises.merge(from.id(), new Promise(answer.term(), until), Promise::later);
+        }
+    }
+
+    /** To be called before a message leaves: a successor is elected regardless of any promise. */
+    void sending(Message message) {
+        if (message instanceof Message.TakeOver) {
+            handedOver = message.term();
+        }
+    }
+
+    /** Whether this member leads, and no other can have been elected. */
     boolean confirms(View view, long now) {
-        return view.leading() && new Members(view.members()).isMajority(voter -> voter.id().equals(self) || follows(voter, view.term(), now));
+        return view.leading() && view.term() != handedOver && new Members(view.members())
+                .isMajority(voter -> voter.id().equals(self) || follows(voter, view.term(), now));
     }
 
     private boolean follows(Member voter, long term, long now) {
-        Answer last = answers.get(voter.id());
-        return last != null && last.term == term && now - last.at <= longestSilence;
+        Promise last = promises.get(voter.id());
+        return last != null && last.term == term && now < last.until;
     }
 }

@@ -14,6 +14,7 @@ final class Follower {
     private static final long WRITES_BEHIND = 8;
 
     private final Settings settings;
+    private final Rules rules;
     private final long since;
     private long next;
     private long matched;
@@ -30,9 +31,13 @@ final class Follower {
     /** The end of the leader's log at some time: who reaches it was caught up then, however much came since. */
     private long goal;
     private long goalTime;
+    /** As in {@link Message.Receipt}. */
+    private long repair;
+    private long repairEnd;
 
-    Follower(Settings settings, long next, long now) {
+    Follower(Settings settings, Rules rules, long next, long now) {
         this.settings = settings;
+        this.rules = rules;
         this.next = next;
         this.since = now;
         this.goal = next;
@@ -72,14 +77,14 @@ final class Follower {
      * @param isDue whether it is to hear something in any case
      * @return null if there is nothing to say
      */
-    Message next(RaftLog log, long term, long committed, long end, boolean isDue) {
+    Message next(RaftLog log, long term, long committed, long end, boolean isDue, long now) {
         if (snapshot == null && log.term(next - 1) < 0) {
             snapshot = log.snapshot();
             sent = 0;
             isBusy = false;
         }
         if (snapshot != null) {
-            return !isBusy || isDue ? piece(term) : null;
+            return !isBusy || isDue ? piece(term, now) : null;
         }
         boolean hasMore = !isBusy && next <= end;
         if (!hasMore && !isDue && told >= committed) {
@@ -89,7 +94,12 @@ final class Follower {
         next = stretch.end() + 1;
         isBusy |= hasMore;
         told = committed;
-        return new Message.Append(term, ++round, stretch, committed);
+        round = Rounds.after(round, now);
+        return new Message.Append(term, round, stretch, committed, receipt());
+    }
+
+    private Message.Receipt receipt() {
+        return new Message.Receipt(matched, repair, repairEnd);
     }
 
     /** Nothing but a sign of life, which can be sent at any time in this term. */
@@ -98,12 +108,13 @@ final class Follower {
             return new Message.Piece(term, 0, snapshot.index(), snapshot.term(), snapshot.members(), snapshot.bytes().length, sent, NOTHING);
         }
         long previous = log.term(matched) < 0 ? log.snapshot().index() : matched;
-        return new Message.Append(term, 0, new Stretch(previous, log.term(previous), List.of()), committed);
+        return new Message.Append(term, 0, new Stretch(previous, log.term(previous), List.of()), committed, receipt());
     }
 
-    private Message piece(long term) {
+    private Message piece(long term, long now) {
+        round = Rounds.after(round, now);
         byte[] bytes = isBusy ? NOTHING : Arrays.copyOfRange(snapshot.bytes(), sent, Math.min(snapshot.bytes().length, sent + settings.pieceSize()));
-        Message piece = new Message.Piece(term, ++round, snapshot.index(), snapshot.term(), snapshot.members(), snapshot.bytes().length, sent, bytes);
+        Message piece = new Message.Piece(term, round, snapshot.index(), snapshot.term(), snapshot.members(), snapshot.bytes().length, sent, bytes);
         sent += bytes.length;
         isBusy = true;
         return piece;
@@ -111,6 +122,10 @@ final class Follower {
 
     void answered(Message.Appended answer, RaftLog log, long now) {
         heard = now;
+        if (answer.repair() != 0 && answer.repair() != repair) {
+            repair = answer.repair();
+            repairEnd = log.last();
+        }
         if (answer.hasAll()) {
             matched = Math.max(matched, Math.min(answer.index(), log.last()));
             // A mere sign of life must not begin the snapshot anew: its first piece would be answered by the next sign, for as long as the member writes.
@@ -125,7 +140,9 @@ final class Follower {
                 goalTime = now;
             }
         } else if (answer.round() >= newsSince && snapshot == null) {
-            next = Math.max(matched, Math.min(next - 1, log.agreement(answer.index(), answer.indexTerm()))) + 1;
+            long agreement = Math.min(next - 1, log.agreement(answer.index(), answer.indexTerm()));
+            matched = rules.matchedAfterRefusal(matched, agreement);
+            next = Math.max(matched, agreement) + 1;
             isBusy = false;
             newsSince = round + 1;
         }

@@ -26,6 +26,8 @@ final class Leadership implements Role {
     private long nextHeartbeat;
     private Member successor;
     private long handoverEnd;
+    /** The successor may be elected at any time from then on, so this leader has no lease any more. */
+    private boolean isSuccessorTold;
 
     /** Begins with an entry of its own, which commits all that former leaders left. */
     Leadership(Uuid self, long term, Settings settings, Rules rules, RaftLog log, long committed, long now) {
@@ -44,7 +46,7 @@ final class Leadership implements Role {
     private void meet(long now) {
         for (Member member : log.members().all()) {
             if (!member.id().equals(self)) {
-                followers.computeIfAbsent(member.id(), _ -> new Follower(settings, log.last(), now));
+                followers.computeIfAbsent(member.id(), _ -> new Follower(settings, rules, log.last(), now));
             }
         }
     }
@@ -69,7 +71,7 @@ final class Leadership implements Role {
 
     /** Whether others could have elected somebody else meanwhile. */
     boolean isDeserted(long now) {
-        return !log.members().isMajority(voter -> isThere(voter, now));
+        return isSuccessorTold && now >= handoverEnd || !log.members().isMajority(voter -> isThere(voter, now));
     }
 
     private boolean isThere(Member member, long now) {
@@ -119,15 +121,18 @@ final class Leadership implements Role {
                 boolean isCaughtUp = follower(wished.id()).filter(follower -> follower.isCaughtUp(now)).isPresent();
                 yield change(log.members().admitting(wished, isCaughtUp), now);
             }
-            case Message.Remove removal -> {
-                if (log.members().haveNode(removal.node()) && log.members().find(self).filter(leader -> leader.node() == removal.node()).isPresent()) {
-                    // Its successor does it, so that there is never a leader that is no member.
-                    handOver(now);
-                    yield false;
-                }
-                yield change(log.members().haveNode(removal.node()) ? log.members().without(removal.node()) : Optional.empty(), now);
-            }
+            case Message.Remove(int node) -> takeVote(node, log.members().haveNode(node) ? log.members().without(node) : Optional.empty(), now);
+            case Message.Demote(int node) -> takeVote(node, log.members().demoting(node), now);
         };
+    }
+
+    private boolean takeVote(int node, Optional<Members> next, long now) {
+        if (log.members().find(self).filter(leader -> leader.node() == node).isPresent()) {
+            // Its successor does it, so that there is never a leader that is no voter.
+            handOver(now);
+            return false;
+        }
+        return change(next, now);
     }
 
     /** One at a time, and none that would have to wait for somebody who may never come back: meanwhile nothing could be committed. */
@@ -151,7 +156,7 @@ final class Leadership implements Role {
     void greet(Member candidate, long now) {
         if (log.members().find(candidate.id()).isEmpty()) {
             leaving.put(candidate.id(), candidate);
-            followers.computeIfAbsent(candidate.id(), _ -> new Follower(settings, log.last(), now));
+            followers.computeIfAbsent(candidate.id(), _ -> new Follower(settings, rules, log.last(), now));
         }
     }
 
@@ -173,15 +178,17 @@ final class Leadership implements Role {
         }
         for (Member member : log.members().all()) {
             if (!member.id().equals(self)) {
-                feed(member, log.last(), isDue, send);
+                boolean losesVote = !member.votes() && log.membersAt(committed).votes(member.id());
+                feed(member, losesVote ? committed : log.last(), isDue, now, send);
             }
         }
-        // They get the entry that removes them only when it is in force: a voter that wrongly thought it was none would not stand for election.
-        leaving.values().forEach(member -> feed(member, committed, isDue, send));
+        // They get the entry that removes or demotes them only when it is in force: a voter that wrongly thought it was none would not stand for election.
+        leaving.values().forEach(member -> feed(member, committed, isDue, now, send));
         leaving.values().removeIf(member -> isGone(member, now) && followers.remove(member.id()) != null);
-        if (successor != null && now >= handoverEnd) {
+        if (successor != null && now >= handoverEnd && !isSuccessorTold) {
             successor = null;
         } else if (successor != null && isDue && followers.get(successor.id()).matched() == log.last()) {
+            isSuccessorTold = true;
             send.accept(successor, new Message.TakeOver(term));
         }
     }
@@ -192,8 +199,8 @@ final class Leadership implements Role {
                 .map(member -> new Envelope(member, followers.get(member.id()).sign(log, term, committed))).toList();
     }
 
-    private void feed(Member member, long end, boolean isDue, BiConsumer<Member, Message> send) {
-        Message next = followers.get(member.id()).next(log, term, committed, end, isDue);
+    private void feed(Member member, long end, boolean isDue, long now, BiConsumer<Member, Message> send) {
+        Message next = followers.get(member.id()).next(log, term, committed, end, isDue, now);
         if (next != null) {
             send.accept(member, next);
         }

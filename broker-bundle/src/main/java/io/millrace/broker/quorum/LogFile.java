@@ -25,8 +25,13 @@ final class LogFile implements AutoCloseable {
     /** Of a frame when the file is written as a whole. */
     private static final int FRAME_SIZE = 16 << 20;
 
-    /** What a file has. */
-    record Content(Stretch entries, long mark) {
+    /**
+     * What a file has.
+     *
+     * @param end     of its last intact record, in bytes
+     * @param isWhole whether nothing follows that
+     */
+    record Content(Stretch entries, long mark, int end, boolean isWhole) {
     }
 
     private final Path file;
@@ -108,7 +113,7 @@ final class LogFile implements AutoCloseable {
         return isDoubtful;
     }
 
-    /** Cuts off a torn end; the rest is durable when it returns. */
+    /** Changes nothing. @throws IOException if more than the last record is damaged */
     static Content read(Path file) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
         byte[] first = Frame.next(content);
@@ -118,11 +123,12 @@ final class LogFile implements AutoCloseable {
         long mark = ByteBuffer.wrap(first).getLong();
         Stretch base = stretch(file, first, 0);
         List<Entry> entries = new ArrayList<>(base.entries());
+        int end = content.position();
         while (content.hasRemaining()) {
             int start = content.position();
             byte[] frame = Frame.next(content);
             if (frame == null) {
-                cutOff(file, content, start, mark);
+                requireLast(file, content, start, mark);
                 break;
             }
             Stretch next = stretch(file, frame, start);
@@ -132,10 +138,9 @@ final class LogFile implements AutoCloseable {
             }
             entries.subList((int) kept, entries.size()).clear();
             entries.addAll(next.entries());
+            end = content.position();
         }
-        // A process that was killed may not have come to that, and what is read now will be relied on.
-        DurableFile.sync(file);
-        return new Content(new Stretch(base.previous(), base.previousTerm(), entries), mark);
+        return new Content(new Stretch(base.previous(), base.previousTerm(), entries), mark, end, end == content.limit());
     }
 
     private static Stretch stretch(Path file, byte[] frame, int start) throws IOException {
@@ -146,20 +151,25 @@ final class LogFile implements AutoCloseable {
         }
     }
 
-    private static void cutOff(Path file, ByteBuffer content, int start, long mark) throws IOException {
+    private static void requireLast(Path file, ByteBuffer content, int start, long mark) throws IOException {
         for (int at = start + Frame.HEADER + 1; at + Long.BYTES <= content.limit(); at++) {
             if (content.getLong(at) == mark) {
                 throw damaged(file, start);
             }
         }
+    }
+
+    /** Removes the damaged last record, which begins at that byte. */
+    static void cutOff(Path file, int start) throws IOException {
+        ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
         int left = content.limit() - start;
         if (left >= Frame.HEADER && content.getInt(start) == left - Frame.HEADER) {
             Path copy = file.resolveSibling(file.getFileName() + ".damaged");
             Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-            LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; it is cut off. If power failed, nobody relied on it; if the disk is "
-                    + "failing, let this node join anew. The file as it was is {}", file, start, copy);
+            LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; it is cut off. Unless power failed, check the disk."
+                    + " The file as it was is {}", file, start, copy);
         } else {
-            LOG.warn("{}: torn record at byte {}, left by a crash before anybody relied on it; cut off", file, start);
+            LOG.warn("{}: torn record at byte {}; cut off", file, start);
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(start);

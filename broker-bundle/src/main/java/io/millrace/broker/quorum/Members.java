@@ -76,6 +76,16 @@ record Members(List<Member> all) {
         return others.voters().isEmpty() ? Optional.empty() : Optional.of(others);
     }
 
+    boolean nodeVotes(int node) {
+        return all.stream().anyMatch(member -> member.node() == node && member.votes());
+    }
+
+    /** @return empty if the node is no voter, or the only one */
+    Optional<Members> demoting(int node) {
+        Members next = new Members(all.stream().map(member -> member.voting(member.votes() && member.node() != node)).toList());
+        return next.equals(this) || next.voters().isEmpty() ? Optional.empty() : Optional.of(next);
+    }
+
     byte[] encoded() {
         return Encoding.bytes(this::write);
     }

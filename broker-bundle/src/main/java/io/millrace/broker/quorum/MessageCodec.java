@@ -1,13 +1,18 @@
 package io.millrace.broker.quorum;
 
+import io.millrace.broker.quorum.Message.Candidate;
 import io.millrace.broker.quorum.Message.Election;
+import io.millrace.broker.quorum.Message.Receipt;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 
-/** Messages as bytes: a frame with a version, whom it is for, who sent it, and what it says. */
+/**
+ * Messages as bytes: a frame with a version, whom it is for, who sent it, and what it says. Every release ignores bytes
+ * after the fields that it knows and drops messages of unknown types, so new fields go at the end and may be absent.
+ */
 final class MessageCodec {
 
     private static final byte VERSION = 1;
@@ -58,28 +63,38 @@ final class MessageCodec {
             case Message.Propose _ -> 8;
             case Message.Admit _ -> 9;
             case Message.Remove _ -> 10;
+            case Message.Missing _ -> 11;
+            case Message.Demote _ -> 12;
         });
         to.writeLong(message.term());
         switch (message) {
-            case Message.VoteRequest(_, Election election, long last, long lastTerm) -> {
+            case Message.VoteRequest(_, Election election, long last, long lastTerm, Candidate candidate) -> {
                 to.writeByte(election.ordinal());
                 to.writeLong(last);
                 to.writeLong(lastTerm);
+                to.writeByte(candidate.ordinal());
             }
-            case Message.Vote(_, Election election, boolean isGranted) -> {
+            case Message.Vote(_, Election election, boolean isGranted, boolean isIncomplete) -> {
                 to.writeByte(election.ordinal());
                 to.writeBoolean(isGranted);
+                to.writeBoolean(isIncomplete);
             }
-            case Message.Append(_, long round, Stretch stretch, long committed) -> {
+            case Message.Append(_, long round, Stretch stretch, long committed, Receipt receipt) -> {
                 to.writeLong(round);
                 Encoding.write(to, stretch);
                 to.writeLong(committed);
+                if (receipt != null) {
+                    to.writeLong(receipt.matched());
+                    to.writeLong(receipt.repair());
+                    to.writeLong(receipt.repairEnd());
+                }
             }
-            case Message.Appended(_, long round, boolean hasAll, long index, long indexTerm) -> {
+            case Message.Appended(_, long round, boolean hasAll, long index, long indexTerm, long repair) -> {
                 to.writeLong(round);
                 to.writeBoolean(hasAll);
                 to.writeLong(index);
                 to.writeLong(indexTerm);
+                to.writeLong(repair);
             }
             case Message.Piece(_, long round, long index, long indexTerm, Members members, int size, int offset, byte[] bytes) -> {
                 to.writeLong(round);
@@ -99,6 +114,8 @@ final class MessageCodec {
             case Message.Propose(byte[] entry) -> Encoding.write(to, entry);
             case Message.Admit(Member member) -> Encoding.write(to, member);
             case Message.Remove(int node) -> to.writeInt(node);
+            case Message.Missing(_, Stretch stretch) -> Encoding.write(to, stretch);
+            case Message.Demote(int node) -> to.writeInt(node);
         }
     }
 
@@ -106,16 +123,20 @@ final class MessageCodec {
         byte type = from.get();
         long term = from.getLong();
         return switch (type) {
-            case 1 -> new Message.VoteRequest(term, election(from), from.getLong(), from.getLong());
-            case 2 -> new Message.Vote(term, election(from), from.get() != 0);
-            case 3 -> new Message.Append(term, from.getLong(), Encoding.stretch(from), from.getLong());
-            case 4 -> new Message.Appended(term, from.getLong(), from.get() != 0, from.getLong(), from.getLong());
+            case 1 -> new Message.VoteRequest(term, election(from), from.getLong(), from.getLong(),
+                    from.hasRemaining() ? Encoding.value(Candidate.values(), from.get()) : Candidate.EARLIER_RELEASE);
+            case 2 -> new Message.Vote(term, election(from), from.get() != 0, from.hasRemaining() && from.get() != 0);
+            case 3 -> new Message.Append(term, from.getLong(), Encoding.stretch(from), from.getLong(),
+                    from.hasRemaining() ? new Receipt(from.getLong(), from.getLong(), from.getLong()) : null);
+            case 4 -> new Message.Appended(term, from.getLong(), from.get() != 0, from.getLong(), from.getLong(), from.hasRemaining() ? from.getLong() : 0);
             case 5 -> new Message.Piece(term, from.getLong(), from.getLong(), from.getLong(), Members.read(from), from.getInt(), from.getInt(), Encoding.bytes(from));
             case 6 -> new Message.Received(term, from.getLong(), from.getLong(), from.getInt());
             case 7 -> new Message.TakeOver(term);
             case 8 -> new Message.Propose(tagged(Encoding.bytes(from)));
             case 9 -> new Message.Admit(Encoding.member(from));
             case 10 -> new Message.Remove(from.getInt());
+            case 11 -> new Message.Missing(term, Encoding.stretch(from));
+            case 12 -> new Message.Demote(from.getInt());
             default -> throw new IllegalArgumentException("there is no message " + type);
         };
     }

@@ -52,6 +52,7 @@ final class Participant {
     /** While something is written; else null. */
     private volatile Presence presence;
     private volatile long applied;
+    private volatile boolean isIncomplete;
     private volatile View view = View.NOTHING;
 
     Participant(Path folder, Member self, Store store, Settings settings, Channels channels, Machine machine, Link link) {
@@ -61,7 +62,8 @@ final class Participant {
         this.channels = channels;
         this.machine = machine;
         this.link = link;
-        this.backing = new Backing(self.id(), settings);
+        addresses.put(self.id(), self.address());
+        this.backing = new Backing(self.id(), settings, new Rules());
         begin(store);
         restore();
         // The members are known before the quorum's thread has taken its first step.
@@ -88,6 +90,10 @@ final class Participant {
 
     View view() {
         return view;
+    }
+
+    boolean isIncomplete() {
+        return isIncomplete;
     }
 
     /** On any thread. */
@@ -125,6 +131,14 @@ final class Participant {
         } else {
             wishes.remove(node, result);
         }
+    }
+
+    void demote(int node, CompletableFuture<Void> result) {
+        wishes.demote(node, result);
+    }
+
+    void locate(Member member) {
+        addresses.put(member.id(), member.address());
     }
 
     void resign(CompletableFuture<Void> result) {
@@ -190,7 +204,7 @@ final class Participant {
         if (!signs.isEmpty()) {
             CompletableFuture.delayedExecutor(settings.heartbeat(), TimeUnit.MILLISECONDS).execute(() -> {
                 if (presence == there && now() < end) {
-                    signs.forEach(sign -> send(sign.to(), sign.message()));
+                    signs.forEach(sign -> send(sign.to(), Presence.stamped(sign.message(), now())));
                     later(there, signs, end);
                 }
             });
@@ -214,6 +228,7 @@ final class Participant {
     }
 
     private void send(Member to, Message message) {
+        backing.sending(message);
         try {
             link.send(to, MessageCodec.encode(new Letter(to.id(), self, message)));
         } catch (RuntimeException lost) {
@@ -255,7 +270,15 @@ final class Participant {
         boolean leading = raft.leadership().filter(leadership -> applied >= leadership.since()).isPresent();
         OptionalInt leader = raft.leader().map(member -> OptionalInt.of(member.node())).orElse(OptionalInt.empty());
         View before = view;
-        view = new View(leader, raft.term(), leading, raft.log().members().all(), progress());
+        view = new View(leader, raft.term(), leading, raft.log().members().all().stream().map(this::current).toList(), progress());
+        if (raft.isIncomplete() != isIncomplete) {
+            isIncomplete = raft.isIncomplete();
+            if (isIncomplete) {
+                LOG.warn("{} may lack entries that this node acknowledged; until a leader has refilled it, this node counts only in elections in which all voters take part", folder);
+            } else {
+                LOG.info("{} is complete again", folder);
+            }
+        }
         if (!leader.equals(before.leader()) || raft.term() != before.term() || leading != before.leading()) {
             LOG.info("term {}: {}", raft.term(), leader.isEmpty() ? "no leader" : leading ? "this node leads" : "node " + leader.getAsInt() + " leads");
             machine.led(leader, raft.term(), leading);

@@ -32,11 +32,22 @@ final class Presence {
         return signs;
     }
 
+    /** One of the {@link #signs}, to be sent at that time. */
+    static Message stamped(Message sign, long now) {
+        long round = Rounds.ofSign(now);
+        return switch (sign) {
+            case Message.Append it -> new Message.Append(it.term(), round, it.stretch(), it.committed(), it.receipt());
+            case Message.Piece it -> new Message.Piece(it.term(), round, it.index(), it.indexTerm(), it.members(), it.size(), it.offset(), it.bytes());
+            default -> sign;
+        };
+    }
+
     /** To a message that the member itself will hear later. Says nothing of its log. */
     Optional<Message> answer(Member from, Message message, long now) {
         if ((message instanceof Message.Append || message instanceof Message.Piece) && message.term() == term && from.id().equals(leader)) {
             promised = now;
-            return Optional.of(new Message.Appended(term, 0, true, 0, 0));
+            long round = message instanceof Message.Append append ? append.round() : ((Message.Piece) message).round();
+            return Optional.of(new Message.Appended(term, round, true, 0, 0, 0));
         }
         return Optional.empty();
     }

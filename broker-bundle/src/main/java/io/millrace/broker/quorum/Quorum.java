@@ -148,7 +148,23 @@ public final class Quorum implements AutoCloseable {
         return thread.ask(() -> participant.remove(node, result), 0, result);
     }
 
-    /** By the newest entry that this member has. Empty as long as nobody has admitted it. */
+    /** Makes the node's member a learner, as {@link #admit} makes it a voter. Never completes for the only voter. */
+    public CompletableFuture<Void> demote(int node) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        return thread.ask(() -> participant.demote(node, result), 0, result);
+    }
+
+    /** That member has said where it listens now, which needs no majority, unlike a change of the log. */
+    public void locate(Member member) {
+        thread.receive(() -> participant.locate(member), 0);
+    }
+
+    /** Whether this member may have lost entries that it acknowledged, so that it counts only in unanimous elections until a leader has refilled its log. */
+    public boolean isIncomplete() {
+        return participant.isIncomplete();
+    }
+
+    /** By the newest entry that this member has, at the addresses last heard of. Empty as long as nobody has admitted it. */
     public List<Member> members() {
         return participant.view().members();
     }
@@ -159,7 +175,7 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Whether this member leads, has applied all of before, and has heard from a majority a moment ago. This ends in time also where the machine cannot be
+     * Whether this member leads, has applied all of before, and no other can have been elected. This ends in time also where the machine cannot be
      * told, since the disk hangs or the process was paused.
      */
     public boolean isLeading() {

@@ -1,11 +1,14 @@
 package io.millrace.broker.quorum;
 
 import io.millrace.broker.quorum.Effects.Envelope;
+import io.millrace.broker.quorum.Message.Candidate;
 import io.millrace.broker.quorum.Message.Election;
 import io.millrace.broker.quorum.Role.Campaign;
 import io.millrace.broker.quorum.Role.Following;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -13,12 +16,18 @@ import java.util.random.RandomGenerator;
  * One member's part in the agreement on the log, after Ongaro's thesis "Consensus: Bridging Theory and Practice": elections with a trial before them (9.6),
  * leaders that step down when they hear no majority (6.2), one change of members at a time (4.1), hand-over of leadership (3.10).
  *
+ * <p>Unlike in the thesis, a disk may lose entries. A member that knows or is told of that is <em>incomplete</em> until a leader has refilled its log, and
+ * counts only in unanimous elections meanwhile; see {@link Rules#isElected}.
+ *
  * <p>Has no thread and no clock: one thread at a time calls it, with the time in milliseconds from any beginning. After any number of events,
  * {@link #effects} says what is to be written and sent, and {@link #stored} is to be called when it is on stable storage, before anything is sent.
  */
 final class Raft {
 
     private static final int MOST_DOUBLINGS = 3;
+    /** How many of the longest election timeouts the only voter waits for its learners: if it is incomplete, and after one has refused it. */
+    private static final int WAIT_IF_INCOMPLETE = 16;
+    private static final int WAIT_AFTER_REFUSAL = 3;
 
     private final Member self;
     private final Settings settings;
@@ -32,6 +41,13 @@ final class Raft {
     private Role role;
     /** Since a leader was there. */
     private int campaigns;
+    /** Until then a former leader may count on this member not to vote. */
+    private long promisedUntil;
+    private long learnersAwaitedUntil;
+    /** As in {@link Message.Appended}. */
+    private long repair;
+    /** The log is complete again as soon as it is written. */
+    private boolean isRepaired;
 
     /** @param committed what is known to be, such as what was applied before; at least what is in the snapshot */
     Raft(Member self, Settings settings, Rules rules, RandomGenerator random, Ballot ballot, RaftLog log, long committed, long now) {
@@ -42,6 +58,12 @@ final class Raft {
         this.ballot = ballot;
         this.log = log;
         this.committed = Math.max(committed, log.snapshot().index());
+        if (ballot.isIncomplete() || log.end().isBefore(ballot.membership())) {
+            beginRepair();
+        }
+        // The process before this one may have answered a leader a moment ago.
+        this.promisedUntil = now + settings.shortestSilence();
+        this.learnersAwaitedUntil = now + (isIncomplete() ? (long) WAIT_IF_INCOMPLETE * settings.longestSilence() : settings.shortestSilence());
         boolean isAlone = log.members().isMajority(voter -> voter.id().equals(self.id()));
         this.role = new Following(null, now, isAlone ? now : patience(now), null);
     }
@@ -52,6 +74,31 @@ final class Raft {
 
     long term() {
         return ballot.term();
+    }
+
+    /** Whether the log may lack entries that this member acknowledged. */
+    boolean isIncomplete() {
+        return ballot.isIncomplete();
+    }
+
+    private void beginRepair() {
+        keep(ballot.incomplete(true));
+        repair = random.nextLong() | 1;
+        isRepaired = false;
+    }
+
+    /** The ballot is written before the log, so it may only say of the log what is on stable storage already. */
+    private void noteWrittenLog() {
+        if (isRepaired) {
+            isRepaired = false;
+            repair = 0;
+            keep(ballot.incomplete(false));
+        }
+        boolean othersVote = log.members().voters().stream().anyMatch(voter -> !voter.id().equals(self.id()));
+        Position membership = othersVote ? new Position(log.term(log.membersSince()), log.membersSince()) : Position.NONE;
+        if (!isIncomplete() || ballot.membership().isBefore(membership)) {
+            keep(ballot.having(membership));
+        }
     }
 
     /** Up to where every member has or will have the same entries as this one. */
@@ -100,37 +147,43 @@ final class Raft {
     private void campaign(Election election, long now) {
         if (election != Election.TRIAL) {
             campaigns++;
-            vote(new Ballot(term() + 1, self.id()));
+            keep(ballot.voting(term() + 1, self.id()));
         }
-        Campaign campaign = new Campaign(election == Election.TRIAL ? term() + 1 : term(), election, self.id(), patience(now));
+        Campaign campaign = new Campaign(election == Election.TRIAL ? term() + 1 : term(), election, new HashMap<>(Map.of(self.id(), isIncomplete())), patience(now));
         role = campaign;
-        for (Member voter : log.members().voters()) {
-            if (!voter.id().equals(self.id())) {
-                send(voter, new Message.VoteRequest(campaign.term(), election, log.last(), log.lastTerm()));
+        boolean isUnsure = election == Election.TRIAL && (isIncomplete() || rules.asksLearners(log.members()));
+        for (Member asked : isUnsure ? log.members().all() : log.members().voters()) {
+            if (!asked.id().equals(self.id())) {
+                send(asked, new Message.VoteRequest(campaign.term(), election, log.last(), log.lastTerm(), isUnsure ? Candidate.UNSURE : Candidate.SURE));
             }
         }
         count(campaign, now);
     }
 
     private void count(Campaign campaign, long now) {
-        if (!log.members().isMajority(voter -> campaign.consents().contains(voter.id()))) {
+        if (!rules.knowsMembers(log.end(), ballot) || !rules.isElected(log.members(), campaign::hasConsent, voter -> campaign.consents().get(voter.id()))) {
             return;
         }
-        if (campaign.election() == Election.TRIAL) {
-            campaign(Election.REAL, now);
-        } else {
+        if (campaign.election() != Election.TRIAL) {
             campaigns = 0;
+            isRepaired = isIncomplete();
             role = new Leadership(self.id(), term(), settings, rules, log, committed, now);
+        } else if (!rules.asksLearners(log.members()) || now >= learnersAwaitedUntil || log.members().all().stream().allMatch(campaign::hasConsent)) {
+            campaign(Election.REAL, now);
         }
     }
 
-    private void vote(Ballot next) {
+    private void keep(Ballot next) {
+        isBallotNew |= !next.equals(ballot);
         ballot = next;
-        isBallotNew = true;
     }
 
     void received(Member from, Message message, long now) {
+        if (message instanceof Message.Vote vote && !vote.isGranted()) {
+            learnersAwaitedUntil = Math.max(learnersAwaitedUntil, now + (long) WAIT_AFTER_REFUSAL * settings.longestSilence());
+        }
         switch (message) {
+            case Message.Missing missing -> take(missing, now);
             case Message.Wish wish -> grant(wish, now);
             case Message.VoteRequest request -> answer(from, request, now);
             case Message.Vote vote when vote.election() == Election.TRIAL && vote.isGranted() -> counted(from, vote, now);
@@ -142,7 +195,7 @@ final class Raft {
                     inTerm(from, message, now);
                 } else if (message instanceof Message.Append || message instanceof Message.Piece) {
                     // From a leader of the past, which learns of the new term with this.
-                    send(from, new Message.Appended(term(), 0, false, 0, 0));
+                    send(from, new Message.Appended(term(), 0, false, 0, 0, 0));
                 }
             }
         }
@@ -156,13 +209,16 @@ final class Raft {
             case Message.Appended answer -> leadership().ifPresent(leading -> leading.answered(from, answer, now));
             case Message.Received answer -> leadership().ifPresent(leading -> leading.answered(from, answer, now));
             case Message.TakeOver _ when log.members().votes(self.id()) && role instanceof Following -> campaign(Election.HANDOVER, now);
-            case Message.TakeOver _, Message.VoteRequest _, Message.Wish _ -> { }
+            case Message.TakeOver _, Message.VoteRequest _, Message.Missing _, Message.Wish _ -> { }
         }
         leadership().ifPresent(leading -> committed = leading.committed());
     }
 
     private void follow(long term, long now) {
-        vote(new Ballot(term, null));
+        if (role instanceof Following following && following.leader() != null) {
+            promisedUntil = Math.max(promisedUntil, following.heard() + settings.shortestSilence());
+        }
+        keep(ballot.voting(term, null));
         role = new Following(null, now, patience(now), null);
     }
 
@@ -175,17 +231,21 @@ final class Raft {
 
     private void answer(Member from, Message.VoteRequest request, long now) {
         boolean isTrial = request.election() == Election.TRIAL;
-        if (request.election() != Election.HANDOVER && hasLeaderBut(from, now)) {
+        if (request.election() != Election.HANDOVER && (now < promisedUntil || hasLeaderBut(from, now))) {
             leadership().ifPresent(leading -> leading.greet(from, now));
             if (isTrial) {
-                send(from, new Message.Vote(term(), Election.TRIAL, false));
+                send(from, new Message.Vote(term(), Election.TRIAL, false, isIncomplete()));
             }
             return;
         }
-        boolean isUpToDate = rules.isUpToDate(request.last(), request.lastTerm(), log);
+        boolean isUpToDate = rules.isUpToDate(request.last(), request.lastTerm(), log) && rules.knowsMembers(new Position(request.lastTerm(), request.last()), ballot)
+                && !(isIncomplete() && request.candidate() == Candidate.EARLIER_RELEASE);
         if (isTrial) {
+            if (request.candidate() == Candidate.UNSURE && request.last() < log.last() && log.term(request.last()) == request.lastTerm()) {
+                send(from, new Message.Missing(term(), log.after(request.last(), log.last(), settings.pieceSize())));
+            }
             boolean isGranted = request.term() > term() && isUpToDate;
-            send(from, new Message.Vote(isGranted ? request.term() : term(), Election.TRIAL, isGranted));
+            send(from, new Message.Vote(isGranted ? request.term() : term(), Election.TRIAL, isGranted, isIncomplete()));
             return;
         }
         if (request.term() > term()) {
@@ -193,10 +253,10 @@ final class Raft {
         }
         boolean isGranted = request.term() == term() && isUpToDate && rules.mayVote(ballot, from.id());
         if (isGranted) {
-            vote(new Ballot(term(), from.id()));
+            keep(ballot.voting(term(), from.id()));
             role = new Following(null, now, patience(now), null);
         }
-        send(from, new Message.Vote(term(), request.election(), isGranted));
+        send(from, new Message.Vote(term(), request.election(), isGranted, isIncomplete()));
     }
 
     /** Nobody who was cut off, or removed, ends the term of a leader that is there. */
@@ -209,17 +269,40 @@ final class Raft {
         };
     }
 
+    /** Extending a log by what follows it in another one is as safe as a late message of a former leader, and acknowledges nothing. */
+    private void take(Message.Missing missing, long now) {
+        Stretch stretch = missing.stretch();
+        if (leader().isPresent() || !log.end().equals(new Position(stretch.previousTerm(), stretch.previous()))) {
+            return;
+        }
+        if (missing.term() > term()) {
+            follow(missing.term(), now);
+        }
+        if (!isIncomplete() && rules.asksLearners(log.members())) {
+            beginRepair();
+        }
+        log.accept(stretch, committed);
+        // The consents so far were given for another log, which may have named other voters.
+        role = new Following(null, now, patience(now), null);
+    }
+
     private void take(Member leader, Message.Append append, long now) {
         campaigns = 0;
         role = new Following(leader, now, patience(now), null);
         Stretch stretch = append.stretch();
+        if (!isIncomplete() && append.receipt() != null && rules.hasLost(append.receipt(), log)) {
+            // An older copy of the directory may have forgotten its vote in this term, and any change of members.
+            keep(ballot.voting(term(), leader.id()).having(new Position(term(), append.receipt().matched())));
+            beginRepair();
+        }
         if (log.accept(stretch, committed)) {
+            isRepaired |= isIncomplete() && rules.isRepaired(append, repair, log);
             // What may follow here is not known to be the leader's.
             committed = Math.max(committed, Math.min(append.committed(), stretch.end()));
-            send(leader, new Message.Appended(term(), append.round(), true, stretch.end(), 0));
+            send(leader, new Message.Appended(term(), append.round(), true, stretch.end(), 0, repair));
         } else {
             long agreement = log.agreement(stretch.previous(), stretch.previousTerm());
-            send(leader, new Message.Appended(term(), append.round(), false, agreement, log.term(agreement)));
+            send(leader, new Message.Appended(term(), append.round(), false, agreement, log.term(agreement), repair));
         }
     }
 
@@ -237,7 +320,7 @@ final class Raft {
             committed = piece.index();
         }
         role = new Following(leader, now, patience(now), null);
-        send(leader, new Message.Appended(term(), piece.round(), true, committed, 0));
+        send(leader, new Message.Appended(term(), piece.round(), true, committed, 0, repair));
     }
 
     /** @return whether this member leads and has taken it into the log; else it is to be asked for again */
@@ -257,6 +340,9 @@ final class Raft {
     /** What is to be done, once. */
     Effects effects(long now) {
         leadership().ifPresent(leading -> leading.speak(now, this::send));
+        if (log.isWritten()) {
+            noteWrittenLog();
+        }
         Snapshot snapshot = log.isBegunAnew() ? log.snapshot() : null;
         Effects effects = new Effects(isBallotNew ? ballot : null, snapshot, log.unwritten(), List.copyOf(messages));
         isBallotNew = false;
@@ -275,6 +361,7 @@ final class Raft {
 
     /** What {@link #effects} said last is on stable storage. @param presence what was said meanwhile, since when nothing else was heard and nobody else could answer */
     void stored(Presence presence, long now) {
+        noteWrittenLog();
         switch (role) {
             case Following following -> role = new Following(following.leader(), presence.heard(following.leader(), following.heard()), Math.max(following.deadline(), patience(now)),
                     following.arrival());

@@ -67,6 +67,14 @@ final class RaftLog {
         return term(last());
     }
 
+    Position end() {
+        return new Position(lastTerm(), last());
+    }
+
+    boolean isWritten() {
+        return !isBegunAnew && written == last();
+    }
+
     /** @return -1 if the entry is not there, or not any more */
     long term(long index) {
         if (index == base) {

@@ -1,7 +1,6 @@
 package io.millrace.broker.quorum;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -22,16 +21,19 @@ sealed interface Role permits Role.Following, Role.Campaign, Leadership {
     record Following(Member leader, long heard, long deadline, Arrival arrival) implements Role {
     }
 
-    /** @param term in which the member would lead */
-    record Campaign(long term, Message.Election election, Set<Uuid> consents, long deadline) implements Role {
+    /**
+     * @param term     in which the member would lead
+     * @param consents by member, whether its log is incomplete
+     */
+    record Campaign(long term, Message.Election election, Map<Uuid, Boolean> consents, long deadline) implements Role {
 
-        Campaign(long term, Message.Election election, Uuid self, long deadline) {
-            this(term, election, new HashSet<>(Set.of(self)), deadline);
+        boolean hasConsent(Member member) {
+            return consents.containsKey(member.id());
         }
 
         void count(Uuid voter, Message.Vote vote) {
             if (vote.isGranted() && vote.term() == term && vote.election() == election) {
-                consents.add(voter);
+                consents.put(voter, vote.isIncomplete());
             }
         }
     }

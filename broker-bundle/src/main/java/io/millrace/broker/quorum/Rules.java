@@ -1,5 +1,6 @@
 package io.millrace.broker.quorum;
 
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 
@@ -14,6 +15,48 @@ class Rules {
     /** Whoever lacks what may be committed cannot lead. */
     boolean isUpToDate(long last, long lastTerm, RaftLog log) {
         return lastTerm > log.lastTerm() || lastTerm == log.lastTerm() && last >= log.last();
+    }
+
+    /**
+     * A majority of complete logs contains every committed entry. A voter with an incomplete log may have been the
+     * only one of a majority that had an entry, so its vote counts only if no voter at all has a longer log.
+     */
+    boolean isElected(Members members, Predicate<Member> consents, Predicate<Member> isIncomplete) {
+        return members.isMajority(consents.and(isIncomplete.negate())) || members.voters().stream().allMatch(consents);
+    }
+
+    /** A log that lacks a change of members which this member once had may count the wrong voters. */
+    boolean knowsMembers(Position end, Ballot ballot) {
+        return !ballot.isIncomplete() || !end.isBefore(ballot.membership());
+    }
+
+    /** Only learners can tell the only voter that it has lost entries. */
+    boolean asksLearners(Members members) {
+        return members.voters().size() == 1;
+    }
+
+    /** Whether the leader has an acknowledgement for entries that the log lacks. */
+    boolean hasLost(Message.Receipt receipt, RaftLog log) {
+        return receipt.matched() > log.last();
+    }
+
+    /** Whether a log that has accepted these entries has all that it can have lost. */
+    boolean isRepaired(Message.Append append, long repair, RaftLog log) {
+        Message.Receipt receipt = append.receipt();
+        long end = append.stretch().end();
+        // A leader of an earlier release tells no more than what is committed.
+        return receipt == null ? end >= append.committed() && log.term(append.committed()) == append.term()
+                : receipt.repair() == repair && end >= receipt.repairEnd();
+    }
+
+    /** A follower that refuses what it has acknowledged has lost it, and nothing is known of its log any more. */
+    long matchedAfterRefusal(long matched, long agreement) {
+        return agreement < matched ? 0 : matched;
+    }
+
+    /** @param answered when the answer arrived, which may be long after the follower's election timeout began */
+    long leaseEnd(long sent, long answered, Settings settings) {
+        return sent + settings.shortestSilence();
     }
 
     /** What a majority of the voters has. */

@@ -15,14 +15,20 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * A member's folder: {@code ballot} with whose it is, the term and the vote, {@code snapshot}, and {@code log} with the entries behind it. The ballot is
- * written last when the folder is made: without it there is nothing.
+ * written last when the folder is made: without it there is nothing. The file {@code incomplete} is there while the log may lack acknowledged entries; it is
+ * empty, so that it can be created on a full disk.
  */
 final class Store implements AutoCloseable {
 
     static final String MEND = "if the other nodes are running, start this one with an empty data directory and --join; otherwise restore it from a backup";
+    private static final String INCOMPLETE = "incomplete";
     private static final byte VERSION = 1;
 
     private record Owned(Member self, Ballot ballot) {
+    }
+
+    /** What a folder has. */
+    record Content(Member self, Ballot ballot, Snapshot snapshot, LogFile.Content log) {
     }
 
     private final Path folder;
@@ -60,22 +66,43 @@ final class Store implements AutoCloseable {
     static Store open(Path folder, Member self, boolean isDoubtful, Channels channels) throws IOException {
         // A process that was killed may have renamed a file and not come to that.
         DurableFile.syncFolder(folder);
-        Owned owned = owned(folder);
+        Content owned = read(folder);
         if (!owned.self.id().equals(self.id()) || owned.self.node() != self.node()) {
             throw new IOException(folder + " is the log of " + owned.self + " and not of " + self + "; look at the configuration of the node's folders");
         }
-        Snapshot snapshot = snapshot(folder);
         Path file = folder.resolve("log");
-        LogFile.Content content = LogFile.read(file);
-        if (content.entries().previous() > snapshot.index()) {
-            throw new IOException(folder.resolve("snapshot") + " is older than the log beside it; " + MEND);
+        LogFile.Content content = owned.log;
+        // Nothing tells a write that a crash interrupted from an acknowledged one that the disk lost; only a process whose own write failed knows.
+        Ballot ballot = content.isWhole() || isDoubtful ? owned.ballot : owned.ballot.incomplete(true);
+        if (!content.isWhole()) {
+            markIncomplete(folder, ballot);
+            LogFile.cutOff(file, content.end());
         }
+        // A process that was killed may not have come to that, and what was read will be relied on.
+        DurableFile.sync(file);
         LogFile log = isDoubtful ? newLog(folder, content.entries(), channels) : LogFile.open(file, content.mark(), channels);
-        Store store = new Store(folder, self, owned.ballot, snapshot, content.entries(), log, channels);
+        Store store = new Store(folder, self, ballot, owned.snapshot, content.entries(), log, channels);
         if (!owned.self.equals(self)) {
-            store.write(owned.ballot);
+            store.write(ballot);
         }
         return store;
+    }
+
+    /** Changes nothing. */
+    static Content read(Path folder) throws IOException {
+        Owned owned = owned(folder);
+        Snapshot snapshot = snapshot(folder);
+        LogFile.Content log = LogFile.read(folder.resolve("log"));
+        if (log.entries().previous() > snapshot.index()) {
+            throw new IOException(folder.resolve("snapshot") + " is older than the log beside it; " + MEND);
+        }
+        return new Content(owned.self, owned.ballot, snapshot, log);
+    }
+
+    private static void markIncomplete(Path folder, Ballot ballot) throws IOException {
+        if (ballot.isIncomplete() && Files.notExists(folder.resolve(INCOMPLETE))) {
+            DurableFile.replace(folder.resolve(INCOMPLETE), "");
+        }
     }
 
     private static LogFile newLog(Path folder, Stretch entries, Channels channels) throws IOException {
@@ -122,12 +149,18 @@ final class Store implements AutoCloseable {
     }
 
     private void write(Ballot next) throws IOException {
+        markIncomplete(folder, next);
         DurableFile.replace(folder.resolve("ballot"), Frame.of(Encoding.bytes(to -> {
             to.writeByte(VERSION);
             Encoding.write(to, self);
             to.writeLong(next.term());
             Encoding.write(to, next.vote() == null ? Uuid.ZERO_UUID : next.vote());
+            to.writeLong(next.membership().term());
+            to.writeLong(next.membership().index());
         })));
+        if (!next.isIncomplete() && Files.deleteIfExists(folder.resolve(INCOMPLETE))) {
+            DurableFile.syncFolder(folder);
+        }
     }
 
     private static Owned owned(Path folder) throws IOException {
@@ -135,7 +168,9 @@ final class Store implements AutoCloseable {
             Member self = Encoding.member(from);
             long term = from.getLong();
             Uuid vote = Encoding.id(from);
-            return new Owned(self, new Ballot(term, vote.equals(Uuid.ZERO_UUID) ? null : vote));
+            // Earlier releases neither write nor read it.
+            Position membership = from.hasRemaining() ? new Position(from.getLong(), from.getLong()) : Position.NONE;
+            return new Owned(self, new Ballot(term, vote.equals(Uuid.ZERO_UUID) ? null : vote, Files.exists(folder.resolve(INCOMPLETE)), membership));
         });
     }
 

@@ -25,6 +25,10 @@ final class Wishes {
         add(new Wish(new Message.Remove(node), members -> !members.haveNode(node), result));
     }
 
+    void demote(int node, CompletableFuture<Void> result) {
+        add(new Wish(new Message.Demote(node), members -> !members.nodeVotes(node), result));
+    }
+
     private void add(Wish wish) {
         open.add(wish);
         askAgain = 0;
@@ -33,6 +37,7 @@ final class Wishes {
     /** Asks the leader for the next step of each, if it is time. */
     void ask(Consumer<Message.Wish> leader, long now) {
         if (now >= askAgain) {
+            open.removeIf(wish -> wish.result.isDone());
             open.forEach(wish -> leader.accept(wish.message));
             askAgain = now + PATIENCE_MS;
         }

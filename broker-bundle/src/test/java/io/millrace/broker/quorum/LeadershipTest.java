@@ -3,6 +3,7 @@ package io.millrace.broker.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -20,10 +21,24 @@ class LeadershipTest {
         Leadership leadership = new Leadership(SELF.id(), 4, Settings.STANDARD, new Rules(), log, 1, 0);
         leadership.stored(3);
 
-        leadership.answered(OTHER, new Message.Appended(4, 1, true, 2, 0), 1);
+        leadership.answered(OTHER, new Message.Appended(4, 1, true, 2, 0, 0), 1);
         assertThat(leadership.committed()).isEqualTo(1);
 
-        leadership.answered(OTHER, new Message.Appended(4, 2, true, 3, 0), 2);
+        leadership.answered(OTHER, new Message.Appended(4, 2, true, 3, 0, 0), 2);
         assertThat(leadership.committed()).isEqualTo(3);
+    }
+
+    /** The lease of the leader that it answered before its restart depends on it. */
+    @Test
+    void aMemberThatHasJustStartedVotesForNobody() {
+        RaftLog log = new RaftLog(new Snapshot(1, 1, new Members(List.of(SELF, OTHER, THIRD)), new byte[0]), new Stretch(1, 1, List.of()), new Rules());
+        Raft raft = new Raft(SELF, Settings.STANDARD, new Rules(), new Random(1), new Ballot(1, null), log, 1, 0);
+        Message request = new Message.VoteRequest(2, Message.Election.REAL, 1, 1, Message.Candidate.SURE);
+
+        raft.received(OTHER, request, 299);
+        assertThat(raft.effects(299).messages()).isEmpty();
+
+        raft.received(OTHER, request, 300);
+        assertThat(raft.effects(300).messages()).extracting(Effects.Envelope::message).containsExactly(new Message.Vote(2, Message.Election.REAL, true, false));
     }
 }

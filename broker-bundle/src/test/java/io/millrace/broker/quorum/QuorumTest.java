@@ -111,6 +111,24 @@ class QuorumTest {
     }
 
     @Test
+    void theOnlyVoterGetsWhatItLostFromItsLearner() throws Exception {
+        found("before");
+        Member learner = member(2, 2).voting(false);
+        join(learner);
+        quorums.get(1).admit(learner).get(30, TimeUnit.SECONDS);
+        propose(2, "acknowledged");
+        stop(1);
+        byte[] log = Files.readAllBytes(folder(1).resolve("log"));
+        log[log.length - 1] ^= 1;
+        Files.write(folder(1).resolve("log"), log);
+
+        open(1);
+
+        propose(1, "after");
+        assertThat(ledgers.get(1).lines()).containsExactly("before", "acknowledged", "after");
+    }
+
+    @Test
     void leadershipIsHandedOver() throws Exception {
         three();
         int former = leader();

@@ -2,6 +2,7 @@ package io.millrace.broker.quorum;
 
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 
@@ -29,10 +30,25 @@ enum RaftDefect {
     /** Who waits for its disk says nothing, so that others elect somebody else. */
     SILENT_WRITES,
     /** A node that lost its disk comes back as the member that it was. */
-    LOSS_NOT_TOLD;
+    LOSS_NOT_TOLD,
+    /** A member cuts a damaged record off its log and goes on as a full voter. */
+    CUT_NOT_MARKED,
+    /** A member that was restored from a backup goes on as a full voter, though its leader knows better. */
+    LOSS_NOT_NOTICED,
+    /** Incomplete members never count, so that nobody is elected after all were damaged. */
+    INCOMPLETE_NEVER_COUNT,
+    /** An incomplete member counts again as soon as it accepts anything from a leader. */
+    REPAIRED_TOO_EARLY,
+    /** An incomplete member trusts the voters that the rest of its log names. */
+    MEMBERS_FORGOTTEN,
+    /** A leader believes its memory more than a follower that refuses what it had acknowledged. */
+    MATCH_NEVER_FALLS,
+    /** A leader trusts an answer for the longest election timeout from its arrival. */
+    LEASE_FROM_ARRIVAL;
 
     /** They do harm only when several things go wrong in one order. */
-    static final Set<RaftDefect> RARE = EnumSet.of(SENT_BEFORE_STORED, LEARNERS_COUNT, CHANGES_OVERLAP, SILENT_WRITES, LOSS_NOT_TOLD);
+    static final Set<RaftDefect> RARE = EnumSet.of(SENT_BEFORE_STORED, LEARNERS_COUNT, CHANGES_OVERLAP, SILENT_WRITES, LOSS_NOT_TOLD,
+            CUT_NOT_MARKED, LOSS_NOT_NOTICED, REPAIRED_TOO_EARLY, MEMBERS_FORGOTTEN);
 
     Rules rules() {
         RaftDefect defect = this;
@@ -45,6 +61,36 @@ enum RaftDefect {
             @Override
             boolean isUpToDate(long last, long lastTerm, RaftLog log) {
                 return defect == ANY_LOG_WINS || super.isUpToDate(last, lastTerm, log);
+            }
+
+            @Override
+            boolean isElected(Members members, Predicate<Member> consents, Predicate<Member> isIncomplete) {
+                return defect == INCOMPLETE_NEVER_COUNT ? members.isMajority(consents.and(isIncomplete.negate())) : super.isElected(members, consents, isIncomplete);
+            }
+
+            @Override
+            boolean knowsMembers(Position end, Ballot ballot) {
+                return defect == MEMBERS_FORGOTTEN || super.knowsMembers(end, ballot);
+            }
+
+            @Override
+            boolean hasLost(Message.Receipt receipt, RaftLog log) {
+                return defect != LOSS_NOT_NOTICED && super.hasLost(receipt, log);
+            }
+
+            @Override
+            boolean isRepaired(Message.Append append, long repair, RaftLog log) {
+                return defect == REPAIRED_TOO_EARLY || super.isRepaired(append, repair, log);
+            }
+
+            @Override
+            long matchedAfterRefusal(long matched, long agreement) {
+                return defect == MATCH_NEVER_FALLS ? matched : super.matchedAfterRefusal(matched, agreement);
+            }
+
+            @Override
+            long leaseEnd(long sent, long answered, Settings settings) {
+                return defect == LEASE_FROM_ARRIVAL ? answered + settings.longestSilence() : super.leaseEnd(sent, answered, settings);
             }
 
             @Override

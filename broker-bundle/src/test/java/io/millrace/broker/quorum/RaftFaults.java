@@ -48,6 +48,9 @@ final class RaftFaults {
         for (int node = 0; node < cuts.length; node++) {
             wished.putIfAbsent(node, true);
         }
+        if (!wished.containsValue(true)) {
+            wished.put(0, true);
+        }
     }
 
     int copies(int from, int to) {
@@ -78,7 +81,7 @@ final class RaftFaults {
         switch (cluster.random.nextInt(11)) {
             case 0, 1, 2 -> {
                 victim.crash(cluster.random.nextBoolean());
-                cluster.in(cluster.random.nextInt(1_500), victim::start);
+                cluster.in(cluster.random.nextInt(cluster.random.nextInt(3) == 0 ? 20 : 1_500), victim::start);
             }
             case 3 -> {
                 cluster.trace(null, "the power fails everywhere");
@@ -111,6 +114,8 @@ final class RaftFaults {
             lastChange = cluster.now();
             if (wished.remove(node) == null) {
                 wished.put(node, cluster.random.nextInt(3) > 0);
+            } else if (cluster.random.nextInt(3) == 0) {
+                wished.put(node, false);
             }
         }
     }
@@ -119,7 +124,7 @@ final class RaftFaults {
     private void loseDisk(SimulatedMember victim) {
         Members all = cluster.members.getFirst().raft() == null ? Members.NONE : cluster.members.getFirst().raft().log().members();
         // A wish to remove another one may still be on its way.
-        if (isDiskLost || cluster.now() < lastChange + 3_000 || all.voters().size() < 3 || !isAsWished() || cluster.members.stream().anyMatch(member -> member.raft() == null
+        if (isDiskLost || cluster.damage.isPlanned() || cluster.now() < lastChange + 3_000 || all.voters().size() < 3 || !isAsWished() || cluster.members.stream().anyMatch(member -> member.raft() == null
                 || !member.raft().log().members().equals(all) || member.raft().committed() < member.raft().log().membersSince())) {
             return;
         }
@@ -140,6 +145,8 @@ final class RaftFaults {
                 Boolean votes = wished.get(node);
                 if (votes == null) {
                     asked.ask(new Message.Remove(node));
+                } else if (!votes && asked.raft().log().members().nodeVotes(node)) {
+                    asked.ask(new Message.Demote(node));
                 } else if (!asked.raft().log().members().have(member.voting(votes))) {
                     asked.ask(new Message.Admit(member.voting(votes)));
                 }
@@ -154,7 +161,7 @@ final class RaftFaults {
                 .anyMatch(leader -> cluster.members.stream().allMatch(member -> {
                     Boolean votes = wished.get(member.self.node());
                     Members members = leader.raft().log().members();
-                    return votes == null ? !members.haveNode(member.self.node()) : members.have(member.self.voting(votes));
+                    return votes == null ? !members.haveNode(member.self.node()) : members.have(member.self.voting(votes)) && members.votes(member.self.id()) == votes;
                 }));
     }
 }

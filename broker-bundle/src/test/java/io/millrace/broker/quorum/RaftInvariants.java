@@ -56,6 +56,16 @@ final class RaftInvariants {
         committed(member);
     }
 
+    void noLeaseOutlivesItsTerm(SimulatedMember member, List<SimulatedMember> all) {
+        if (member.raft().leadership().isPresent()) {
+            for (SimulatedMember former : all) {
+                if (former.raft() != null && former.raft().term() < member.raft().term() && former.hasLease()) {
+                    throw new Violation("%s still has a lease while %s leads", former, member);
+                }
+            }
+        }
+    }
+
     private void oneVoteATerm(Uuid voter, long term, Uuid candidate) {
         Uuid before = votes.putIfAbsent(new Voted(voter, term), candidate);
         if (before != null && !before.equals(candidate)) {

@@ -32,6 +32,7 @@ final class RaftSimulation {
     final Rules rules;
     final RaftInvariants invariants = new RaftInvariants();
     final List<SimulatedMember> members = new ArrayList<>();
+    final DiskDamage damage = new DiskDamage(this);
     private final PriorityQueue<Event> agenda = new PriorityQueue<>((one, other) -> one.time != other.time ? Long.compare(one.time, other.time)
             : Long.compare(one.number, other.number));
     private final List<String> trace;
@@ -73,16 +74,19 @@ final class RaftSimulation {
     private void run() {
         members.forEach(SimulatedMember::start);
         faults.start();
+        damage.start();
         in(50, this::propose);
         while (now < TROUBLE_MS) {
             next();
         }
         trace(null, "no more faults");
+        damage.end();
         faults.end();
         until(faults::isAsWished, "the members are as they should be");
         members.forEach(member -> member.propose(++proposals));
         until(() -> members.stream().allMatch(SimulatedMember::isIdle), "everything that was proposed is applied");
         until(() -> members.stream().allMatch(member -> member.applied() == invariants.committed()), "everybody has everything");
+        until(() -> members.stream().noneMatch(member -> member.raft().isIncomplete()), "everybody votes again");
     }
 
     private void propose() {
@@ -136,6 +140,7 @@ final class RaftSimulation {
             in(faults.delay(), () -> {
                 SimulatedMember receiver = members.get(to.node());
                 if (receiver.self.id().equals(to.id())) {
+                    damage.arrives(receiver, envelope.message());
                     receiver.receive(from.self, envelope.message());
                 }
             });

@@ -34,9 +34,13 @@ final class SimulatedDisk {
     }
 
     /** The power is lost while something is written: of that there is what was written first. */
-    void tear(Effects effects, Random random) {
+    void tear(Effects effects, Random random, boolean isTailLeft) {
         int entries = effects.entries() == null ? 0 : effects.entries().entries().size();
-        write(effects, random.nextInt(4 + entries));
+        int steps = random.nextInt(4 + entries);
+        write(effects, steps);
+        if (isTailLeft && effects.snapshot() == null && steps > 2 && steps - 3 < entries) {
+            loseEnd(0, true);
+        }
     }
 
     private void write(Effects effects, int steps) {
@@ -54,6 +58,25 @@ final class SimulatedDisk {
             all.addAll(effects.entries().entries().subList(0, Math.min(steps - 3, effects.entries().entries().size())));
             log = new Stretch(log.previous(), log.previousTerm(), all);
         }
+    }
+
+    SimulatedDisk copy() {
+        SimulatedDisk copy = new SimulatedDisk();
+        copy.restore(this);
+        return copy;
+    }
+
+    void restore(SimulatedDisk copy) {
+        ballot = copy.ballot;
+        former = copy.former;
+        snapshot = copy.snapshot;
+        log = copy.log;
+    }
+
+    /** The last entries are gone. @param isNoticed whether a damaged record is left of them, as after a flipped bit */
+    void loseEnd(int entries, boolean isNoticed) {
+        log = new Stretch(log.previous(), log.previousTerm(), log.entries().subList(0, Math.max(0, log.entries().size() - entries)));
+        ballot = ballot.incomplete(ballot.isIncomplete() || isNoticed);
     }
 
     /** As when a file was renamed and its folder not synced. */

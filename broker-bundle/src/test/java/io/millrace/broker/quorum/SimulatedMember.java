@@ -4,6 +4,8 @@ import io.millrace.broker.quorum.Effects.Envelope;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** A node: its disk, and the process on it if there is one, which does what {@link Quorum} does. */
@@ -14,11 +16,12 @@ final class SimulatedMember {
 
     final Member self;
     private final RaftSimulation cluster;
-    private final SimulatedDisk disk;
+    final SimulatedDisk disk;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
     private Proposals proposals;
     private final Answers answers = new Answers(ANSWERS);
     private Raft raft;
+    private Backing backing;
     private Effects writing;
     private Presence presence;
     private long applied;
@@ -45,6 +48,7 @@ final class SimulatedMember {
 
     private void begin() {
         starts++;
+        backing = new Backing(self.id(), cluster.settings, cluster.rules);
         RaftLog log = disk.log(cluster.rules);
         if (log.snapshot().index() > applied) {
             applied = log.snapshot().index();
@@ -67,8 +71,9 @@ final class SimulatedMember {
         }
         cluster.trace(this, isPowerLost ? "loses power" : "is killed");
         if (writing != null) {
-            disk.tear(writing, cluster.random);
+            disk.tear(writing, cluster.random, isPowerLost && cluster.damage.isPlanned());
         }
+        cluster.damage.restarts(this);
         if (isPowerLost && cluster.defect == RaftDefect.VOTE_NOT_STORED) {
             disk.forgetVote();
         }
@@ -90,6 +95,14 @@ final class SimulatedMember {
 
     long applied() {
         return applied;
+    }
+
+    boolean isWriting() {
+        return writing != null;
+    }
+
+    boolean hasLease() {
+        return raft != null && backing.confirms(new View(OptionalInt.empty(), raft.term(), raft.leadership().isPresent(), raft.log().members().all(), List.of()), cluster.now());
     }
 
     boolean isIdle() {
@@ -117,6 +130,9 @@ final class SimulatedMember {
     }
 
     void receive(Member from, Message message) {
+        if (raft != null) {
+            backing.heard(from, message, cluster.now());
+        }
         if (writing != null && cluster.now() >= pausedUntil && cluster.defect != RaftDefect.SILENT_WRITES) {
             presence.answer(from, message, cluster.now()).ifPresent(answer -> cluster.send(this, new Envelope(from, answer)));
         }
@@ -152,11 +168,14 @@ final class SimulatedMember {
         raft.tick(cluster.now());
         raft.leader().ifPresent(leader -> proposals.ask(proposal -> ask(leader, proposal), raft.term(), leader.equals(self), cluster.now()));
         Effects effects = raft.effects(cluster.now());
+        effects.messages().forEach(envelope -> backing.sending(envelope.message()));
         cluster.invariants.decided(this);
+        cluster.invariants.noLeaseOutlivesItsTerm(this, cluster.members);
         if (effects.isToBeWritten() && isDiskBroken) {
             cluster.trace(this, "cannot write");
             isDiskBroken = false;
-            disk.tear(effects, cluster.random);
+            disk.tear(effects, cluster.random, false);
+            cluster.damage.restarts(this);
             begin();
             proposals.lookAgain(answers, cluster.now());
         } else if (effects.isToBeWritten()) {
@@ -170,6 +189,7 @@ final class SimulatedMember {
             in(cluster.writing(), () -> {
                 writing = null;
                 disk.write(effects);
+                cluster.damage.wrote(this);
                 raft.stored(there, cluster.now());
                 done(effects);
             });
@@ -183,7 +203,7 @@ final class SimulatedMember {
             in(cluster.settings.heartbeat(), () -> {
                 if (writing != null && presence == there) {
                     if (cluster.now() >= pausedUntil) {
-                        there.signs().forEach(sign -> cluster.send(this, sign));
+                        there.signs().forEach(sign -> cluster.send(this, new Envelope(sign.to(), Presence.stamped(sign.message(), cluster.now()))));
                     }
                     sayLater(there);
                 }
@@ -242,7 +262,7 @@ final class SimulatedMember {
 
     @Override
     public String toString() {
-        return "node " + self.node() + (raft == null ? " (down)" : " (term " + raft.term() + ", applied " + applied + " of " + raft.log().last()
+        return "node " + self.node() + (raft == null ? " (down)" : (raft.isIncomplete() ? " (incomplete," : " (") + "term " + raft.term() + ", applied " + applied + " of " + raft.log().last()
                 + ", leader " + raft.leader().map(Member::node).orElse(-1) + ", members " + raft.log().members().all().stream()
                         .map(member -> member.node() + (member.votes() ? "" : "?")).toList() + ")");
     }

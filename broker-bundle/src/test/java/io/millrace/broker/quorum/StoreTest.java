@@ -86,6 +86,29 @@ class StoreTest {
     }
 
     @Test
+    void aCutIsRememberedUntilTheLogIsRefilled() throws IOException {
+        byte[] whole = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(whole, whole.length - 5));
+        open().close();
+        try (Store store = open()) {
+            assertThat(store.ballot().isIncomplete()).isTrue();
+            store.write(new Effects(store.ballot().incomplete(false).having(new Position(1, 4)), null, null, List.of()));
+        }
+        try (Store store = open()) {
+            assertThat(store.ballot()).isEqualTo(new Ballot(1, null, false, new Position(1, 4)));
+        }
+    }
+
+    @Test
+    void nothingIsCutIfTheCutCannotBeRecorded() throws IOException {
+        byte[] cut = Arrays.copyOf(Files.readAllBytes(file), lastRecord + 5);
+        Files.write(file, cut);
+        Files.createDirectory(folder.resolve("incomplete.tmp"));
+        assertThatThrownBy(this::open).isInstanceOf(IOException.class);
+        assertThat(file).hasBinaryContent(cut);
+    }
+
+    @Test
     void entriesOfAnotherLeaderTakeThePlaceOfWhatWasThere() throws IOException {
         try (Store store = open()) {
             store.write(entries(3, 1, 4));

@@ -1,0 +1,11 @@
+package io.millrace.broker.quorum;
+
+/** Where a log ends, ordered as Raft compares logs: by term, then by index. */
+record Position(long term, long index) {
+
+    static final Position NONE = new Position(0, 0);
+
+    boolean isBefore(Position other) {
+        return term < other.term || term == other.term && index < other.index;
+    }
+}

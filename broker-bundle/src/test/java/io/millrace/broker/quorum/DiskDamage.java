@@ -1,0 +1,98 @@
+package io.millrace.broker.quorum;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Disks that keep only part of what they were given: a short file, a flipped bit, an older copy. Damage stays within
+ * what is promised: another member has the lost entries, and the loss can be detected.
+ */
+final class DiskDamage {
+
+    private final RaftSimulation cluster;
+    private final Map<SimulatedMember, SimulatedDisk> backups = new HashMap<>();
+    /** The disks that backups replaced, until the member has durably reacted to what its leader said. */
+    private final Map<SimulatedMember, SimulatedDisk> replaced = new HashMap<>();
+    private boolean isPlanned;
+    private boolean isOver;
+
+    DiskDamage(RaftSimulation cluster) {
+        this.cluster = cluster;
+    }
+
+    void start() {
+        isPlanned = cluster.random.nextBoolean();
+        if (isPlanned) {
+            cluster.in(cluster.random.nextInt(2_000), this::strike);
+        }
+    }
+
+    /** Then no disk is lost as a whole: an election that needs every voter would wait for an operator. */
+    boolean isPlanned() {
+        return isPlanned;
+    }
+
+    void end() {
+        isOver = true;
+    }
+
+    private void strike() {
+        if (isOver) {
+            return;
+        }
+        SimulatedMember victim = cluster.members.get(cluster.random.nextInt(cluster.members.size()));
+        switch (cluster.random.nextInt(3)) {
+            case 0 -> backups.put(victim, victim.disk.copy());
+            case 1 -> loseEnd(victim, 1);
+            default -> loseEnd(victim, 1 + cluster.random.nextInt(12));
+        }
+        cluster.in(cluster.random.nextInt(600), this::strike);
+    }
+
+    private void loseEnd(SimulatedMember victim, int entries) {
+        RaftLog log = victim.disk.log(cluster.rules);
+        // The only voter waits for its learners only for a while, so what it loses may be lost for good.
+        boolean isOnlyVoter = log.members().votes(victim.self.id()) && log.members().voters().size() == 1;
+        if (victim.raft() == null || victim.isWriting() || isOnlyVoter || !replaced.isEmpty() || !hasAnotherVoterAll(victim, log)) {
+            return;
+        }
+        victim.crash(false);
+        victim.disk.loseEnd(entries, cluster.defect != RaftDefect.CUT_NOT_MARKED);
+        cluster.trace(victim, "loses up to %d entries", entries);
+        cluster.in(cluster.random.nextInt(500), victim::start);
+    }
+
+    private boolean hasAnotherVoterAll(SimulatedMember victim, RaftLog log) {
+        return cluster.members.stream().anyMatch(other -> other != victim && log.members().votes(other.self.id())
+                && !other.disk.ballot().isIncomplete()
+                && other.disk.log(cluster.rules).term(log.last()) == log.lastTerm());
+    }
+
+    /** A backup is restored just when a leader can tell: nothing else distinguishes it from a member that is behind. */
+    void arrives(SimulatedMember member, Message message) {
+        SimulatedDisk backup = backups.get(member);
+        if (isOver || backup == null || member.raft() == null || member.isWriting() || !replaced.isEmpty()
+                || !(message instanceof Message.Append append) || append.term() != member.raft().term()
+                || cluster.random.nextInt(20) > 0 || append.receipt().matched() <= backup.log(cluster.rules).last()
+                || !hasAnotherVoterAll(member, member.disk.log(cluster.rules))) {
+            return;
+        }
+        member.crash(false);
+        replaced.put(member, member.disk.copy());
+        member.disk.restore(backups.remove(member));
+        cluster.trace(member, "is restored from a backup");
+        member.start();
+    }
+
+    void wrote(SimulatedMember member) {
+        replaced.remove(member);
+    }
+
+    /** The leader's word is forgotten before it was written down, so the backup counts as never restored. */
+    void restarts(SimulatedMember member) {
+        SimulatedDisk disk = replaced.remove(member);
+        if (disk != null) {
+            member.disk.restore(disk);
+        }
+    }
+}
