@@ -158,7 +158,7 @@ final class Controlling implements AutoCloseable {
             quietSince = Long.MAX_VALUE / 2;
             decide((deciding, _) -> new Decision(Errors.NONE, PreferredLeaders.next(deciding.image())));
         }
-        Voters.next(quorum.members(), images.image().nodes()::isLive).ifPresent(voter -> quorum.admit(voter).orTimeout(TICK_MILLIS, TimeUnit.MILLISECONDS));
+        Voters.reconcile(quorum, () -> images.image().nodes());
     }
 
     /** @return the epoch of the registration */
