@@ -29,6 +29,7 @@ import io.millrace.broker.peer.KafkaCall;
 import io.millrace.broker.peer.PeerServer;
 import io.millrace.broker.peer.Visit;
 import io.millrace.broker.quota.Quotas;
+import io.millrace.broker.replica.StaticThrottleRates;
 import io.millrace.broker.request.Brokers;
 import io.millrace.broker.request.Endpoint;
 import io.millrace.broker.visit.Visitors;
@@ -164,6 +165,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             Brokers others = new NodeClients(metadata, security.nodes().isClosed() ? node -> KafkaCall.over(cluster.visit(node.id(), Visit.OWN)) : NodeClients::asClient);
             Coordinators coordinators = opened(parts, Coordinators.start(metadata, others, clock, CoordinatorSettings.of(config.values())));
             InProcessMembers members = opened(parts, new InProcessMembers(metadata, coordinators));
+            opened(parts, StaticThrottleRates.publish(metadata));
             metadata.follow(now -> coordinators.verifyPartitions(Boolean.parseBoolean(now.value("transaction.partition.verification.enable"))));
             FirstUsers.enter(config.data(), metadata);
             Handlers handlers = Handlers.of(metadata, config.cameOut(clients.getFirst(), listener.address(), ListenerFacts.of(clients, outer, security), toNodes,
