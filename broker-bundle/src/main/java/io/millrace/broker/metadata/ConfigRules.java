@@ -56,7 +56,7 @@ final class ConfigRules {
         switch (resource.type()) {
             case GROUP -> GroupKeys.checkTogether(checked, settings);
             case CLIENT_METRICS -> ClientMetricsKeys.checkTogether(checked);
-            case BROKER -> checkLevel(resource, checked);
+            case BROKER -> checkLevel(resource, before, checked);
             default -> { }
         }
         return checked;
@@ -67,7 +67,12 @@ final class ConfigRules {
         return resource.type() == ConfigResource.Type.BROKER ? new InvalidRequestException(refused.getMessage(), refused) : refused;
     }
 
-    private static void checkLevel(ConfigResource nodes, Map<String, String> config) {
+    private static void checkLevel(ConfigResource nodes, Map<String, String> before, Map<String, String> config) {
+        String minIsr = config.get(Replication.MIN_ISR);
+        if (!nodes.isDefault() && minIsr != null && !minIsr.equals(before.get(Replication.MIN_ISR))) {
+            throw new InvalidConfigurationException(Replication.MIN_ISR + " cannot be set for one node, because all must agree on it;"
+                    + " use --entity-default, or set it on topics");
+        }
         if (nodes.isDefault()) {
             config.keySet().stream().filter(BrokerKeys::isOfOneNode).findFirst().ifPresent(name -> {
                 throw new InvalidConfigurationException(name + " cannot be set for all nodes, whose folders differ; set it for each");
