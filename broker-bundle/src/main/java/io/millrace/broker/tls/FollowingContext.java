@@ -64,7 +64,12 @@ public final class FollowingContext extends SSLContext {
 
         @Override
         protected SSLParameters engineGetDefaultSSLParameters() {
-            return server.context().getDefaultSSLParameters();
+            SSLParameters parameters = server.context().getDefaultSSLParameters();
+            // A context knows only keys and trust; ssl.enabled.protocols and ssl.cipher.suites are set on engines.
+            SSLEngine configured = server.engine();
+            parameters.setProtocols(configured.getEnabledProtocols());
+            parameters.setCipherSuites(configured.getEnabledCipherSuites());
+            return parameters;
         }
 
         @Override
