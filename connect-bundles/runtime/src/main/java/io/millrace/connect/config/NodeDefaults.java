@@ -23,7 +23,7 @@ public record NodeDefaults(Map<String, String> converters, boolean topicCreation
         Map<String, String> applied = new LinkedHashMap<>(config);
         for (String key : CONVERTERS) {
             // Settings of the node's converter are not meant for one that the connector chooses itself.
-            if (config.get(key) == null && converters.containsKey(key)) {
+            if (config.get(key) == null) {
                 converters.forEach((name, value) -> {
                     if (name.equals(key) || name.startsWith(key + ".")) {
                         applied.putIfAbsent(name, value);

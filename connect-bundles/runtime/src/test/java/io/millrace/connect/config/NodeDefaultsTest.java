@@ -17,6 +17,13 @@ class NodeDefaultsTest {
     }
 
     @Test
+    void theNodesSettingsAlsoReachTheDefaultConverter() {
+        Map<String, String> settings = Map.of("value.converter.schemas.enable", "false");
+        assertThat(new NodeDefaults(settings, true).applied(Map.of())).isEqualTo(settings);
+        assertThat(new NodeDefaults(settings, true).applied(Map.of("value.converter", "Avro"))).isEqualTo(Map.of("value.converter", "Avro"));
+    }
+
+    @Test
     void topicCreationIsSwitchedOffForAll() {
         Map<String, String> config = Map.of("value.converter", "Avro", "topic.creation.default.partitions", "3");
         assertThat(defaults.applied(config)).isEqualTo(Map.of("value.converter", "Avro"));
