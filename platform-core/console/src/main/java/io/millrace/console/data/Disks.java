@@ -7,18 +7,30 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.ApiException;
 
 /** The log folders of all nodes, and what the topics take there. Thread-safe. */
 final class Disks {
 
     private static final long FRESH_NANOS = 3_000_000_000L;
+    /** A node that does not answer must not hold up the list of topics for long. */
+    private static final int TIMEOUT_MS = 5_000;
 
-    /** @param topics bytes of all replicas, by topic */
-    record Usage(List<Disk> disks, Map<String, Long> topics) {}
+    /**
+     * @param topics     bytes of all replicas, by topic
+     * @param isComplete whether every node has answered
+     */
+    record Usage(List<Disk> disks, Map<String, Long> topics, boolean isComplete) {
+
+        /** Null if it is not known. */
+        Long bytesOf(String topic) {
+            return isComplete ? topics.getOrDefault(topic, 0L) : null;
+        }
+    }
 
     /** @param total -1 if it is not known, as {@code free} */
     record Disk(int node, String path, long total, long free, String error) {}
@@ -44,9 +56,12 @@ final class Disks {
         List<Integer> nodes = KafkaClients.got(admin.describeCluster().nodes()).stream().map(Node::id).sorted().toList();
         List<Disk> disks = new ArrayList<>();
         Map<String, Long> topics = new HashMap<>();
-        Map<Integer, KafkaFuture<Map<String, LogDirDescription>>> answers = admin.describeLogDirs(nodes).descriptions();
+        Map<Integer, KafkaFuture<Map<String, LogDirDescription>>> answers = admin.describeLogDirs(nodes, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
+                .descriptions();
+        boolean isComplete = true;
         for (int node : nodes) {
             if (!isTold(answers.get(node))) {
+                isComplete = false;
                 continue;
             }
             for (Map.Entry<String, LogDirDescription> folder : KafkaClients.got(answers.get(node)).entrySet()) {
@@ -56,15 +71,15 @@ final class Disks {
                 found.replicaInfos().forEach((partition, replica) -> topics.merge(partition.topic(), replica.size(), Long::sum));
             }
         }
-        return new Usage(disks, topics);
+        return new Usage(disks, topics, isComplete);
     }
 
-    /** Whoever may not see the disks may still see topics. */
+    /** Topics are listed also for a user who may not see the disks, and on a service that does not report them. */
     private static boolean isTold(KafkaFuture<?> answer) throws InterruptedException {
         try {
             KafkaClients.got(answer);
             return true;
-        } catch (ClusterAuthorizationException _) {
+        } catch (ApiException _) {
             return false;
         }
     }

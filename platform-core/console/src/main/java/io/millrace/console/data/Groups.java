@@ -2,9 +2,11 @@ package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.http.HttpError;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +17,17 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListGroupsResult;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
 
-/** Consumer groups, and how far behind they are. Thread-safe. */
+/**
+ * Groups and their lag. A cluster also has groups that are not consumer groups, such as those of Connect workers; those are listed with what is known of them.
+ * What is not known is null, never 0. Thread-safe.
+ */
 final class Groups {
 
     private final KafkaClients clients;
@@ -32,54 +40,82 @@ final class Groups {
 
     ObjectNode all() throws InterruptedException {
         Admin admin = clients.admin();
-        Collection<GroupListing> listed = KafkaClients.got(admin.listGroups().all());
-        // Share groups have no committed offsets, and are described otherwise.
-        List<String> consuming = listed.stream().filter(group -> group.isSimpleConsumerGroup() || !group.protocol().equals("share"))
-                .map(GroupListing::groupId).toList();
+        ListGroupsResult listing = admin.listGroups();
+        List<GroupListing> listed = KafkaClients.got(listing.valid()).stream().sorted(Comparator.comparing(GroupListing::groupId)).toList();
         Map<TopicPartition, Long> ends = topics.now().ends();
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = committed(admin, consuming);
-        var described = admin.describeConsumerGroups(consuming).describedGroups();
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = committed(admin,
+                listed.stream().filter(group -> !group.protocol().equals("share")).map(GroupListing::groupId).toList());
+        Map<String, ConsumerGroupDescription> described = described(admin, listed.stream().filter(Groups::isOfConsumers).map(GroupListing::groupId).toList());
         ObjectNode answer = Json.object();
+        ArrayNode problems = answer.putArray("problems");
+        KafkaClients.got(listing.errors()).forEach(error -> problems.add("A broker did not list its groups: " + error.getMessage()));
         ArrayNode groups = answer.putArray("groups");
-        for (GroupListing group : listed.stream().sorted((a, b) -> a.groupId().compareTo(b.groupId())).toList()) {
-            String id = group.groupId();
-            Map<String, Long> lags = new TreeMap<>();
-            committed.getOrDefault(id, Map.of()).forEach((partition, offset) -> {
-                if (offset != null && ends.containsKey(partition)) {
-                    lags.merge(partition.topic(), Math.max(0, ends.get(partition) - offset.offset()), Long::sum);
-                }
-            });
-            ObjectNode one = groups.addObject().put("id", id).put("type", group.type().map(Object::toString).orElse("")).put("protocol", group.protocol())
-                    .put("state", group.groupState().map(Object::toString).orElse("")).put("lag", lags.values().stream().mapToLong(Long::longValue).sum());
+        for (GroupListing group : listed) {
+            Map<String, Long> lags = lags(committed.getOrDefault(group.groupId(), Map.of()), ends);
+            ConsumerGroupDescription description = described.get(group.groupId());
+            ObjectNode one = summary(groups.addObject(), group).put("members", description == null ? null : Integer.valueOf(description.members().size()))
+                    .put("lag", lags.isEmpty() ? null : Long.valueOf(lags.values().stream().mapToLong(Long::longValue).sum()));
             ObjectNode byTopic = one.putObject("topics");
             lags.forEach(byTopic::put);
-            if (described.containsKey(id)) {
-                try {
-                    ConsumerGroupDescription found = KafkaClients.got(described.get(id));
-                    one.put("members", found.members().size());
-                    // A member reads, though nothing is committed yet.
-                    found.members().stream().flatMap(member -> member.assignment().topicPartitions().stream()).map(TopicPartition::topic).distinct()
-                            .filter(topic -> !lags.containsKey(topic)).forEach(topic -> byTopic.put(topic, 0L));
-                } catch (ApiException notAConsumerGroup) {
-                    one.put("members", 0);
-                }
+            if (description != null) {
+                // A member reads, though nothing is committed yet.
+                description.members().stream().flatMap(member -> member.assignment().topicPartitions().stream()).map(TopicPartition::topic)
+                        .filter(topic -> !lags.containsKey(topic)).forEach(byTopic::putNull);
             }
         }
         return answer;
     }
 
+    private static boolean isOfConsumers(GroupListing group) {
+        return group.protocol().isEmpty() || group.protocol().equals("consumer");
+    }
+
+    private static ObjectNode summary(ObjectNode into, GroupListing group) {
+        return into.put("id", group.groupId()).put("type", group.type().map(Object::toString).orElse("")).put("protocol", group.protocol())
+                .put("state", group.groupState().map(Object::toString).orElse(""));
+    }
+
+    private static Map<String, Long> lags(Map<TopicPartition, OffsetAndMetadata> committed, Map<TopicPartition, Long> ends) {
+        Map<String, Long> lags = new TreeMap<>();
+        committed.forEach((partition, offset) -> {
+            if (offset != null && ends.containsKey(partition)) {
+                lags.merge(partition.topic(), Math.max(0, ends.get(partition) - offset.offset()), Long::sum);
+            }
+        });
+        return lags;
+    }
+
+    /** Without those that cannot be described. */
+    private static Map<String, ConsumerGroupDescription> described(Admin admin, List<String> groups) throws InterruptedException {
+        Map<String, ConsumerGroupDescription> described = new HashMap<>();
+        for (var group : admin.describeConsumerGroups(groups).describedGroups().entrySet()) {
+            try {
+                described.put(group.getKey(), KafkaClients.got(group.getValue()));
+            } catch (ApiException _) {
+                // Deleted or denied since it was listed.
+            } catch (RuntimeException _) {
+                // One assignment that the client cannot parse fails all groups of the same request.
+                if (groups.size() > 1) {
+                    described.putAll(described(admin, List.of(group.getKey())));
+                }
+            }
+        }
+        return described;
+    }
+
+    /** Without the groups whose offsets cannot be read. */
     private static Map<String, Map<TopicPartition, OffsetAndMetadata>> committed(Admin admin, Collection<String> groups) throws InterruptedException {
         if (groups.isEmpty()) {
             return Map.of();
         }
-        ListConsumerGroupOffsetsResult answer = admin.listConsumerGroupOffsets(groups.stream()
+        ListConsumerGroupOffsetsResult answer = admin.listConsumerGroupOffsets(groups.stream().distinct()
                 .collect(Collectors.toMap(group -> group, _ -> new ListConsumerGroupOffsetsSpec())));
         Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new HashMap<>();
         for (String group : groups) {
             try {
                 committed.put(group, KafkaClients.got(answer.partitionsToOffsetAndMetadata(group)));
-            } catch (ApiException gone) {
-                committed.put(group, Map.of());
+            } catch (ApiException _) {
+                // Deleted or denied since it was listed.
             }
         }
         return committed;
@@ -87,18 +123,27 @@ final class Groups {
 
     ObjectNode one(String id) throws InterruptedException {
         Admin admin = clients.admin();
-        ConsumerGroupDescription group = KafkaClients.got(admin.describeConsumerGroups(List.of(id)).describedGroups().get(id));
-        Map<TopicPartition, OffsetAndMetadata> committed = committed(admin, List.of(id)).get(id);
-        Topics.Snapshot now = topics.now(committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
-        ObjectNode answer = Json.object().put("id", id).put("type", group.type().toString()).put("state", group.groupState().toString())
-                .put("assignor", group.partitionAssignor());
+        ObjectNode answer = Json.object();
         Map<TopicPartition, String> owners = new HashMap<>();
-        ArrayNode members = answer.putArray("members");
-        group.members().forEach(member -> {
-            members.addObject().put("id", member.consumerId()).put("client", member.clientId()).put("host", member.host())
-                    .put("partitions", member.assignment().topicPartitions().size());
-            member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member.clientId()));
-        });
+        try {
+            ConsumerGroupDescription group = KafkaClients.got(admin.describeConsumerGroups(List.of(id)).describedGroups().get(id));
+            answer.put("id", id).put("type", group.type().toString()).put("protocol", "consumer").put("state", group.groupState().toString())
+                    .put("assignor", group.partitionAssignor());
+            ArrayNode members = answer.putArray("members");
+            group.members().forEach(member -> {
+                members.addObject().put("id", member.consumerId()).put("client", member.clientId()).put("host", member.host())
+                        .put("partitions", member.assignment().topicPartitions().size());
+                member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member.clientId()));
+            });
+        } catch (AuthorizationException | RetriableException refused) {
+            throw refused;
+        } catch (RuntimeException _) {
+            // It is no consumer group, or has an assignment that the client cannot parse.
+            summary(answer, KafkaClients.got(admin.listGroups().valid()).stream().filter(group -> group.groupId().equals(id)).findFirst()
+                    .orElseThrow(() -> new HttpError(404, "there is no group " + id))).putNull("members");
+        }
+        Map<TopicPartition, OffsetAndMetadata> committed = committed(admin, List.of(id)).getOrDefault(id, Map.of());
+        Topics.Snapshot now = topics.now(committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(committed);
         owners.keySet().forEach(partition -> all.putIfAbsent(partition, null));
         ArrayNode partitions = answer.putArray("partitions");

@@ -3,20 +3,15 @@ package io.millrace.console.data;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpCall;
-import io.millrace.api.http.HttpError;
 import io.millrace.api.record.RecordConverters.Part;
 import io.millrace.api.record.RecordConverters.Reading;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
-import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
@@ -46,26 +41,28 @@ final class Records {
     }
 
     ObjectNode read(String topic, HttpCall call) throws Exception {
-        int limit = (int) Math.clamp(number(call, "limit", 50), 1, MOST);
+        RecordQuery query = new RecordQuery(topic, call);
+        int limit = Math.clamp(query.number("limit", 50), 1, MOST);
         ObjectNode wishes = Json.body(call);
-        Sieve sieve = new Sieve(call.parameter("key").orElse(""), call.parameter("text").orElse(""), limit);
+        RecordSearch search = new RecordSearch(converters, topic, call, wishes);
+        List<TopicPartition> partitions = query.partitions(clients);
         return clients.read(reader -> {
-            List<TopicPartition> partitions = partitions(reader, topic, call);
             reader.assign(partitions);
             Map<TopicPartition, Long> begins = reader.beginningOffsets(partitions);
             Map<TopicPartition, Long> ends = reader.endOffsets(partitions);
-            Scan scan = new Scan(reader, sieve, begins, ends, System.nanoTime() + LONGEST.toNanos());
+            Scan scan = new Scan(reader, search, limit, begins, ends, System.nanoTime() + LONGEST.toNanos());
             String from = call.parameter("from").orElse("newest");
-            if (call.parameter("after").isPresent()) {
-                scan.forwards(places(topic, call.parameter("after").get(), ends), Duration.ofMillis(Math.clamp(number(call, "wait", 0), 0, LONGEST.toMillis())));
-            } else if (call.parameter("before").isPresent()) {
-                scan.backwards(places(topic, call.parameter("before").get(), begins));
+            if (query.has("after")) {
+                // A partition that the cursor does not know was added since, so all its records are newer.
+                scan.forwards(query.cursor("after", begins, begins, ends), Duration.ofMillis(Math.clamp(query.number("wait", 0), 0, LONGEST.toMillis())));
+            } else if (query.has("before")) {
+                scan.backwards(query.cursor("before", begins, begins, ends));
             } else if (from.equals("newest")) {
                 scan.backwards(ends);
             } else {
-                scan.forwards(starts(reader, from, call, begins, ends), Duration.ZERO);
+                scan.forwards(query.starts(reader, from, begins, ends), Duration.ZERO);
             }
-            return answer(topic, wishes, scan, sieve, limit);
+            return answer(topic, wishes, scan, limit);
         });
     }
 
@@ -83,84 +80,21 @@ final class Records {
     }
 
     private List<ConsumerRecord<byte[], byte[]>> newest(String topic, HttpCall call) throws Exception {
-        Sieve sieve = new Sieve("", "", MOST_EXAMPLES);
-        clients.read(reader -> {
-            List<TopicPartition> partitions = partitions(reader, topic, call);
+        List<TopicPartition> partitions = new RecordQuery(topic, call).partitions(clients);
+        return clients.read(reader -> {
             Map<TopicPartition, Long> ends = reader.endOffsets(partitions);
-            new Scan(reader, sieve, reader.beginningOffsets(partitions), ends, System.nanoTime() + LONGEST.toNanos()).backwards(ends);
-            return null;
+            Scan scan = new Scan(reader, Scan.Selection.ALL, MOST_EXAMPLES, reader.beginningOffsets(partitions), ends, System.nanoTime() + LONGEST.toNanos());
+            scan.backwards(ends);
+            return scan.found();
         });
-        return sieve.found();
     }
 
-    private static List<TopicPartition> partitions(Consumer<byte[], byte[]> reader, String topic, HttpCall call) {
-        List<PartitionInfo> found = reader.partitionsFor(topic);
-        if (found == null || found.isEmpty()) {
-            throw new HttpError(404, "there is no topic " + topic);
-        }
-        long only = number(call, "partition", -1);
-        List<TopicPartition> partitions = found.stream().filter(one -> only < 0 || one.partition() == only)
-                .map(one -> new TopicPartition(topic, one.partition())).toList();
-        if (partitions.isEmpty()) {
-            throw new HttpError(404, "topic " + topic + " has no partition " + only + "; it has " + found.size() + ", from 0 on");
-        }
-        return partitions;
-    }
-
-    private static Map<TopicPartition, Long> starts(Consumer<byte[], byte[]> reader, String from, HttpCall call, Map<TopicPartition, Long> begins,
-            Map<TopicPartition, Long> ends) {
-        Map<TopicPartition, Long> starts = new HashMap<>();
-        switch (from) {
-            case "oldest" -> starts.putAll(begins);
-            case "offset" -> {
-                long offset = number(call, "value", 0);
-                begins.forEach((partition, begin) -> starts.put(partition, Math.clamp(offset, begin, Math.max(begin, ends.get(partition)))));
-            }
-            case "time" -> {
-                Map<TopicPartition, Long> asked = new HashMap<>();
-                begins.keySet().forEach(partition -> asked.put(partition, number(call, "value", 0)));
-                Map<TopicPartition, OffsetAndTimestamp> found = reader.offsetsForTimes(asked);
-                ends.forEach((partition, end) -> starts.put(partition, found.get(partition) == null ? end : found.get(partition).offset()));
-            }
-            default -> throw new HttpError(422, "from must be newest, oldest, offset or time, not " + from);
-        }
-        return starts;
-    }
-
-    private static long number(HttpCall call, String name, long otherwise) {
-        String text = call.parameter(name).orElse("");
-        try {
-            return text.isBlank() ? otherwise : Long.parseLong(text.strip());
-        } catch (NumberFormatException e) {
-            throw new HttpError(422, name + " must be a whole number, not " + text);
-        }
-    }
-
-    /** @param text as {@link #text} writes it */
-    private static Map<TopicPartition, Long> places(String topic, String text, Map<TopicPartition, Long> otherwise) {
-        Map<TopicPartition, Long> places = new HashMap<>(otherwise);
-        try {
-            for (String place : text.split(",")) {
-                String[] parts = place.split(":", 2);
-                places.replace(new TopicPartition(topic, Integer.parseInt(parts[0])), Long.parseLong(parts[1]));
-            }
-            return places;
-        } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-            throw new HttpError(422, "'" + text + "' is not PARTITION:OFFSET,...");
-        }
-    }
-
-    private static String text(Map<TopicPartition, Long> places) {
-        StringBuilder text = new StringBuilder();
-        places.forEach((partition, offset) -> text.append(text.isEmpty() ? "" : ",").append(partition.partition()).append(':').append(offset));
-        return text.toString();
-    }
-
-    private ObjectNode answer(String topic, ObjectNode wishes, Scan scan, Sieve sieve, int limit) throws InterruptedException {
-        int most = Math.clamp(BYTES_OF_ANSWER / limit, LEAST_BYTES, MOST_BYTES);
-        ObjectNode answer = Json.object().put("searched", scan.searched()).put("older", text(scan.older())).put("newer", text(scan.newer()))
-                .put("more_older", scan.hasOlder()).put("more_newer", scan.hasNewer());
-        List<ConsumerRecord<byte[], byte[]>> found = sieve.found();
+    private ObjectNode answer(String topic, ObjectNode wishes, Scan scan, int limit) throws InterruptedException {
+        // A record's own page shows it whole.
+        int most = limit == 1 ? BYTES_OF_ANSWER : Math.clamp(BYTES_OF_ANSWER / limit, LEAST_BYTES, MOST_BYTES);
+        ObjectNode answer = Json.object().put("searched", scan.searched()).put("older", RecordQuery.cursor(scan.older()))
+                .put("newer", RecordQuery.cursor(scan.newer())).put("more_older", scan.hasOlder()).put("more_newer", scan.hasNewer());
+        List<ConsumerRecord<byte[], byte[]>> found = scan.found();
         Converters.Column keys = converters.read(topic, Part.KEY, wishes, found);
         Converters.Column values = converters.read(topic, Part.VALUE, wishes, found);
         answer.putObject("converters").<ObjectNode>set("key", keys.about()).set("value", values.about());
@@ -172,7 +106,7 @@ final class Records {
             put(one, "value", record.value(), values.of(i), most);
             ArrayNode headers = one.putArray("headers");
             for (Header header : record.headers()) {
-                headers.addObject().put("name", header.key()).put("value", cut(header.value(), most));
+                headers.addObject().put("name", header.key()).put("value", cut(header.value(), most)).put("size", header.value() == null ? -1 : header.value().length);
             }
         }
         return answer;

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
@@ -28,13 +29,22 @@ final class TopicSettings {
         this.clients = clients;
     }
 
-    /** @param asked name, partitions (none for the node's default), config */
+    /** @param asked name, partitions and replicas (none for the node's default), config */
     ObjectNode create(ObjectNode asked) throws InterruptedException {
-        Optional<Integer> partitions = asked.hasNonNull("partitions") ? Optional.of((int) Math.min(Json.number(asked, "partitions"), Integer.MAX_VALUE))
-                : Optional.empty();
+        Fields.only(asked, "name", "partitions", "replicas", "config");
+        Optional<Integer> partitions = Fields.number(asked, "partitions", Integer.MAX_VALUE);
+        Optional<Short> replicas = Fields.number(asked, "replicas", Short.MAX_VALUE).map(Integer::shortValue);
         Map<String, String> config = new HashMap<>();
         asked.path("config").properties().forEach(setting -> config.put(setting.getKey(), setting.getValue().asText()));
-        KafkaClients.got(clients.admin().createTopics(List.of(new NewTopic(Json.text(asked, "name"), partitions, Optional.empty()).configs(config))).all());
+        KafkaClients.got(clients.admin().createTopics(List.of(new NewTopic(Json.text(asked, "name"), partitions, replicas).configs(config))).all());
+        return PageData.done();
+    }
+
+    /** @param asked total: how many partitions the topic is to have */
+    ObjectNode addPartitions(String topic, ObjectNode asked) throws InterruptedException {
+        Fields.only(asked, "total");
+        int total = Fields.number(asked, "total", Integer.MAX_VALUE).orElseThrow(() -> new HttpError(422, "total must be given: the new number of partitions"));
+        KafkaClients.got(clients.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(total))).all());
         return PageData.done();
     }
 
@@ -50,8 +60,13 @@ final class TopicSettings {
         KafkaClients.got(clients.admin().describeConfigs(List.of(resource), new DescribeConfigsOptions().includeDocumentation(true)).all()).get(resource).entries()
                 .stream().sorted((a, b) -> a.name().compareTo(b.name())).forEach(entry -> settings.addObject().put("name", entry.name())
                         .put("value", entry.isSensitive() ? null : entry.value()).put("changed", entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
-                        .put("fixed", entry.isReadOnly()).put("documentation", entry.documentation()));
+                        .put("fixed", entry.isReadOnly() || isUnsupported(entry)).put("documentation", entry.documentation()));
         return answer;
+    }
+
+    /** The built-in broker lists all of Kafka's settings as Kafka does, writable, and says in the documentation which ones it does not support. */
+    private static boolean isUnsupported(ConfigEntry entry) {
+        return entry.documentation() != null && entry.documentation().startsWith("Can only be ");
     }
 
     /** @param changes values by name; null for what the node has */

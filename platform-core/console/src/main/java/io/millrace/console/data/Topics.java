@@ -2,8 +2,10 @@ package io.millrace.console.data;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.http.HttpError;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +21,8 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** All topics with what is in them. However many pages are open, the broker is asked once a second at most. Thread-safe. */
@@ -68,25 +72,35 @@ final class Topics {
     private void lookAgain() throws InterruptedException {
         Admin admin = clients.admin();
         Collection<String> names = KafkaClients.got(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
-        snapshot = look(admin, names);
+        List<TopicDescription> found = new ArrayList<>();
+        for (var topic : admin.describeTopics(names).topicNameValues().entrySet()) {
+            try {
+                found.add(KafkaClients.got(topic.getValue()));
+            } catch (UnknownTopicOrPartitionException | AuthorizationException _) {
+                // Deleted or denied since it was listed.
+            } catch (ApiException _) {
+                // It exists, and is listed without figures.
+                found.add(new TopicDescription(topic.getKey(), false, List.of()));
+            }
+        }
+        snapshot = look(admin, found);
         at = System.nanoTime();
     }
 
-    private static Snapshot look(Admin admin, Collection<String> names) throws InterruptedException {
-        Map<String, TopicDescription> found = new HashMap<>();
-        for (var topic : admin.describeTopics(names).topicNameValues().entrySet()) {
-            try {
-                found.put(topic.getKey(), KafkaClients.got(topic.getValue()));
-            } catch (UnknownTopicOrPartitionException deleted) {
-                if (names.size() == 1) {
-                    throw deleted;
-                }
-            }
+    /** @throws HttpError if there is no such topic */
+    static TopicDescription describe(Admin admin, String name) throws InterruptedException {
+        try {
+            return KafkaClients.got(admin.describeTopics(List.of(name)).topicNameValues().get(name));
+        } catch (UnknownTopicOrPartitionException _) {
+            throw new HttpError(404, "there is no topic " + name);
         }
-        List<TopicPartition> led = found.values().stream().flatMap(topic -> topic.partitions().stream()
+    }
+
+    private static Snapshot look(Admin admin, List<TopicDescription> found) throws InterruptedException {
+        List<TopicPartition> led = found.stream().flatMap(topic -> topic.partitions().stream()
                 .filter(partition -> partition.leader() != null && !partition.leader().isEmpty())
                 .map(partition -> new TopicPartition(topic.name(), partition.partition()))).toList();
-        return new Snapshot(found.values().stream().sorted((a, b) -> a.name().compareTo(b.name())).toList(), offsets(admin, led, OffsetSpec.earliest()),
+        return new Snapshot(found.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList(), offsets(admin, led, OffsetSpec.earliest()),
                 offsets(admin, led, OffsetSpec.latest()));
     }
 
@@ -110,7 +124,7 @@ final class Topics {
     ObjectNode all() throws InterruptedException {
         Snapshot now = now();
         Map<String, Long> in = traffic.recordsIn();
-        Map<String, Long> bytes = disks.usage().topics();
+        Disks.Usage usage = disks.usage();
         ObjectNode answer = Json.object().put("now_ms", System.currentTimeMillis()).put("cluster", clients.broker().clusterId());
         ArrayNode topics = answer.putArray("topics");
         for (TopicDescription topic : now.topics()) {
@@ -118,23 +132,25 @@ final class Topics {
             long end = 0;
             int lacking = 0;
             int leaderless = 0;
+            boolean hasOffsets = !topic.partitions().isEmpty();
             for (TopicPartitionInfo partition : topic.partitions()) {
                 TopicPartition at = new TopicPartition(topic.name(), partition.partition());
                 begin += now.begins().getOrDefault(at, 0L);
                 end += now.ends().getOrDefault(at, 0L);
                 lacking += partition.isr().size() < partition.replicas().size() ? 1 : 0;
+                hasOffsets &= now.begins().containsKey(at) && now.ends().containsKey(at);
                 leaderless += now.ends().containsKey(at) ? 0 : 1;
             }
             topics.addObject().put("name", topic.name()).put("internal", topic.isInternal()).put("partitions", topic.partitions().size())
                     .put("replicas", topic.partitions().isEmpty() ? 0 : topic.partitions().getFirst().replicas().size())
-                    .put("kept", end - begin).put("in", in.getOrDefault(topic.name(), in.isEmpty() ? end : 0L))
-                    .put("bytes", bytes.getOrDefault(topic.name(), 0L)).put("lacking", lacking).put("leaderless", leaderless);
+                    .put("kept", hasOffsets ? Long.valueOf(end - begin) : null).put("in", in.getOrDefault(topic.name(), in.isEmpty() ? end : 0L))
+                    .put("bytes", usage.bytesOf(topic.name())).put("lacking", lacking).put("leaderless", leaderless);
         }
         return answer;
     }
 
     ObjectNode one(String name) throws InterruptedException {
-        Snapshot now = look(clients.admin(), List.of(name));
+        Snapshot now = look(clients.admin(), List.of(describe(clients.admin(), name)));
         TopicDescription topic = now.topics().iterator().next();
         ObjectNode answer = Json.object().put("name", name).put("id", topic.topicId().toString()).put("internal", topic.isInternal())
                 .put("cluster", clients.broker().clusterId());

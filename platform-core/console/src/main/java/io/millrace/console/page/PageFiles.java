@@ -42,8 +42,13 @@ public final class PageFiles implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) throws IOException {
         List<String> path = call.path();
+        // Redirects are relative, for a proxy with a path prefix. /console and /console/ look the same here, but need different ones: so both lead to
+        // /console/console/ first.
         if (path.equals(List.of("console"))) {
-            return new HttpAnswer(308, Map.of("Location", "../"), new byte[0]);
+            return new HttpAnswer(308, Map.of("Location", "console/"), new byte[0]);
+        }
+        if (path.equals(List.of("console", "console"))) {
+            return new HttpAnswer(308, Map.of("Location", "../../"), new byte[0]);
         }
         String name = path.isEmpty() ? "index.html" : String.join("/", path.subList(1, path.size()));
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));

@@ -2,100 +2,81 @@ package io.millrace.console.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Pages of a topic's records, one after the other, as somebody turns them. */
+@Tag(Suite.SEEDED)
 class ScanTest {
 
-    private static final String TOPIC = "orders";
-
-    /** A log in memory that gives out records from where it is asked to, as a broker does. */
-    private static final class Log extends MockConsumer<byte[], byte[]> {
-
-        private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records;
-
-        Log(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records, Map<TopicPartition, Long> begins, Map<TopicPartition, Long> ends) {
-            super("earliest");
-            this.records = records;
-            updateBeginningOffsets(begins);
-            updateEndOffsets(ends);
-        }
-
-        @Override
-        public synchronized void seek(TopicPartition partition, long offset) {
-            super.seek(partition, offset);
-            records.get(partition).stream().filter(record -> record.offset() >= offset).forEach(this::addRecord);
-        }
-    }
-
     @RepeatedTest(50)
-    void pagesToTheOldestMeetEveryRecordOnceAndPagesBackMeetThemAgain(RepetitionInfo repetition) {
-        Random random = new Random(repetition.getCurrentRepetition());
-        Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records = new HashMap<>();
-        Map<TopicPartition, Long> begins = new HashMap<>();
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        for (int partition = 0; partition < 1 + random.nextInt(4); partition++) {
-            TopicPartition at = new TopicPartition(TOPIC, partition);
-            long begin = random.nextInt(50);
-            int count = random.nextInt(300);
-            int number = partition;
-            long[] time = {random.nextInt(1000)};
-            records.put(at, new ArrayList<>(IntStream.range(0, count)
-                    .mapToObj(i -> new ConsumerRecord<>(TOPIC, number, begin + i, time[0] += random.nextInt(5), TimestampType.CREATE_TIME,
-                            1, 1, new byte[] {(byte) random.nextInt(3)}, new byte[] {1}, new RecordHeaders(), Optional.empty()))
-                    .toList()));
-            begins.put(at, begin);
-            ends.put(at, begin + count);
-        }
+    void pagesHaveEveryMatchOnceAndInTheOrderOfItsPartitionWhateverTheTimestamps(RepetitionInfo repetition) throws Exception {
+        Random random = new Random(Seed.get() * 1000 + repetition.getCurrentRepetition());
+        LogInMemory log = LogInMemory.random(random);
         int limit = 1 + random.nextInt(60);
-        List<String> all = records.values().stream().flatMap(List::stream).map(ScanTest::place).sorted().toList();
+        Scan.Selection selection = random.nextBoolean() ? Scan.Selection.ALL : LogInMemory.withKey("7");
 
-        List<String> met = new ArrayList<>();
-        Map<TopicPartition, Long> place = ends;
+        List<ConsumerRecord<byte[], byte[]>> newestFirst = new ArrayList<>();
+        Map<TopicPartition, Long> cursor = log.ends();
         Scan scan;
         do {
-            Sieve page = new Sieve("", "", limit);
-            scan = scan(records, begins, ends, page);
-            scan.backwards(place);
-            page.found().stream().map(ScanTest::place).forEach(met::add);
-            place = scan.older();
+            scan = scan(log, selection, limit);
+            scan.backwards(cursor);
+            assertThat(scan.found()).hasSizeLessThanOrEqualTo(limit);
+            newestFirst.addAll(scan.found());
+            cursor = scan.older();
         } while (scan.hasOlder());
-        assertThat(met).doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(all);
 
-        met.clear();
+        List<ConsumerRecord<byte[], byte[]>> oldestFirst = new ArrayList<>();
         do {
-            Sieve page = new Sieve("", "", limit);
-            scan = scan(records, begins, ends, page);
-            scan.forwards(place, Duration.ZERO);
-            page.found().stream().map(ScanTest::place).forEach(met::add);
-            place = scan.newer();
+            scan = scan(log, selection, limit);
+            scan.forwards(cursor, Duration.ZERO);
+            oldestFirst.addAll(scan.found().reversed());
+            cursor = scan.newer();
         } while (scan.hasNewer());
-        Collections.sort(met);
-        assertThat(met).isEqualTo(all);
+
+        for (var partition : log.records().entrySet()) {
+            List<ConsumerRecord<byte[], byte[]>> expected = selection.of(partition.getValue());
+            int number = partition.getKey().partition();
+            assertThat(newestFirst.reversed().stream().filter(record -> record.partition() == number)).containsExactlyElementsOf(expected);
+            assertThat(oldestFirst.stream().filter(record -> record.partition() == number)).containsExactlyElementsOf(expected);
+        }
     }
 
-    private static Scan scan(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records, Map<TopicPartition, Long> begins, Map<TopicPartition, Long> ends,
-            Sieve page) {
-        Log log = new Log(records, begins, ends);
-        return new Scan(log, page, begins, ends, System.nanoTime() + 10_000_000_000L);
+    @Test
+    void oneSearchFindsARecordFarFromTheEnd() throws Exception {
+        TopicPartition partition = new TopicPartition(LogInMemory.TOPIC, 0);
+        LogInMemory log = new LogInMemory(Map.of(partition, IntStream.range(0, 1000).mapToObj(i -> LogInMemory.record(0, i, i, "k" + i)).toList()),
+                Map.of(partition, 0L), Map.of(partition, 1000L));
+        Scan scan = scan(log, LogInMemory.withKey("k3"), 50);
+        scan.backwards(log.ends());
+        assertThat(scan.found()).extracting(ConsumerRecord::offset).containsExactly(3L);
     }
 
-    private static String place(ConsumerRecord<byte[], byte[]> record) {
-        return record.partition() + "@" + record.offset();
+    @Test
+    void timestampsMergePartitions() throws Exception {
+        TopicPartition first = new TopicPartition(LogInMemory.TOPIC, 0);
+        TopicPartition second = new TopicPartition(LogInMemory.TOPIC, 1);
+        LogInMemory log = new LogInMemory(Map.of(first, List.of(LogInMemory.record(0, 0, 10, ""), LogInMemory.record(0, 1, 30, "")),
+                second, List.of(LogInMemory.record(1, 0, 20, ""), LogInMemory.record(1, 1, 40, ""))), Map.of(first, 0L, second, 0L), Map.of(first, 2L, second, 2L));
+        Scan scan = scan(log, Scan.Selection.ALL, 50);
+        scan.backwards(log.ends());
+        assertThat(scan.found()).extracting(ConsumerRecord::timestamp).containsExactly(40L, 30L, 20L, 10L);
+    }
+
+    private static Scan scan(LogInMemory log, Scan.Selection selection, int limit) {
+        return new Scan(log.consumer(), selection, limit, log.begins(), log.ends(), System.nanoTime() + Duration.ofSeconds(30).toNanos());
     }
 }

@@ -1,0 +1,62 @@
+package io.millrace.console.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.http.HttpError;
+import io.millrace.console.route.Json;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** An ACL as JSON, with the field names of Confluent's REST API. Every field is required, so that no request is taken for a filter that matches many. */
+final class AclJson {
+
+    /** Constants of Kafka's enums that no ACL has. */
+    private static final Set<String> OF_FILTERS = Set.of("UNKNOWN", "ANY", "MATCH");
+    private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
+
+    private AclJson() {}
+
+    static ObjectNode of(AclBinding acl) {
+        return Json.object().put("principal", acl.entry().principal()).put("host", acl.entry().host()).put("permission", acl.entry().permissionType().name())
+                .put("operation", acl.entry().operation().name()).put("resource_type", acl.pattern().resourceType().name())
+                .put("pattern_type", acl.pattern().patternType().name()).put("resource_name", acl.pattern().name());
+    }
+
+    /** Any ACL that a broker may have stored. */
+    static AclBinding parse(JsonNode json) {
+        Fields.only(json, "principal", "host", "permission", "operation", "resource_type", "pattern_type", "resource_name");
+        return new AclBinding(
+                new ResourcePattern(constant(json, "resource_type", ResourceType.values()), Json.text(json, "resource_name"),
+                        constant(json, "pattern_type", PatternType.values())),
+                new AccessControlEntry(Json.text(json, "principal"), Json.text(json, "host"), constant(json, "operation", AclOperation.values()),
+                        constant(json, "permission", AclPermissionType.values())));
+    }
+
+    /** As {@link #parse}, but rejects an ACL that a broker would accept although it can never match a topic. */
+    static AclBinding parseNew(JsonNode json) {
+        AclBinding acl = parse(json);
+        ResourcePattern pattern = acl.pattern();
+        boolean isWildcard = pattern.patternType() == PatternType.LITERAL && pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE);
+        if (pattern.resourceType() == ResourceType.TOPIC && !isWildcard && !TOPIC_NAME.matcher(pattern.name()).matches()) {
+            throw new HttpError(422, "no topic can match '" + pattern.name() + "': give one name, a prefix without * and the pattern type Prefixed,"
+                    + " or * and the pattern type Literal for all topics");
+        }
+        return acl;
+    }
+
+    private static <T extends Enum<T>> T constant(JsonNode json, String field, T[] constants) {
+        String name = Json.text(json, field);
+        List<T> valid = Arrays.stream(constants).filter(constant -> !OF_FILTERS.contains(constant.name())).toList();
+        return valid.stream().filter(constant -> constant.name().equals(name)).findFirst()
+                .orElseThrow(() -> new HttpError(422, field + " must be one of " + valid + ", not " + name));
+    }
+}

@@ -1,0 +1,84 @@
+package io.millrace.console.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.HttpError;
+import io.millrace.console.client.KafkaClients;
+import io.millrace.console.route.Json;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/** Lists, creates and deletes ACLs with the caller's admin client, so the broker decides who may. Thread-safe. */
+final class Acls {
+
+    private static final Comparator<AclBinding> ORDER = Comparator.comparing((AclBinding acl) -> acl.entry().principal())
+            .thenComparing(acl -> acl.pattern().resourceType()).thenComparing(acl -> acl.pattern().name()).thenComparing(AclBinding::toString);
+
+    private final KafkaClients clients;
+
+    Acls(KafkaClients clients) {
+        this.clients = clients;
+    }
+
+    /** {@code state} is enabled, disabled if there is no authorizer, or forbidden if an external cluster does not show its ACLs to the node. */
+    ObjectNode all() throws InterruptedException {
+        boolean isExternal = clients.broker().isForeign();
+        ObjectNode answer = Json.object().put("external", isExternal);
+        ArrayNode acls = answer.putArray("acls");
+        try {
+            KafkaClients.got(clients.admin().describeAcls(AclBindingFilter.ANY).values()).stream().sorted(ORDER).map(AclJson::of).forEach(acls::add);
+            return answer.put("state", "enabled");
+        } catch (SecurityDisabledException | UnsupportedVersionException _) {
+            return answer.put("state", "disabled");
+        } catch (AuthorizationException refused) {
+            if (!isExternal) {
+                throw refused;
+            }
+            return answer.put("state", "forbidden");
+        }
+    }
+
+    /** @param asked acls: a list; nothing is created if one of them is malformed */
+    ObjectNode create(ObjectNode asked) throws InterruptedException {
+        requireCallersClient();
+        Fields.only(asked, "acls");
+        JsonNode acls = asked.path("acls");
+        if (!acls.isArray() || acls.isEmpty()) {
+            throw new HttpError(422, "acls must be a list of at least one ACL");
+        }
+        KafkaClients.got(clients.admin().createAcls(acls.valueStream().map(AclJson::parseNew).toList()).all());
+        return PageData.done();
+    }
+
+    /** Deletes the one ACL whose fields are the parameters. */
+    ObjectNode delete(HttpCall call) throws InterruptedException {
+        requireCallersClient();
+        ObjectNode fields = Json.object();
+        call.query().forEach((name, values) -> {
+            if (values.size() != 1) {
+                throw new HttpError(422, name + " must be given once");
+            }
+            fields.put(name, values.getFirst());
+        });
+        AclBinding acl = AclJson.parse(fields);
+        if (KafkaClients.got(clients.admin().deleteAcls(List.of(acl.toFilter())).all()).isEmpty()) {
+            throw new HttpError(404, "there is no ACL " + acl);
+        }
+        return PageData.done();
+    }
+
+    /** On an external cluster all callers share the node's credentials, and none of them may grant rights with those. */
+    private void requireCallersClient() {
+        if (clients.broker().isForeign()) {
+            throw new HttpError(403, "the ACLs of an external Kafka cluster are read-only here, because the node would change them with its own credentials;"
+                    + " use kafka-acls.sh");
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.millrace.console.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.http.HttpError;
+import io.millrace.console.route.Json;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks of request bodies. */
+final class Fields {
+
+    private Fields() {}
+
+    /** @throws HttpError naming the first field that is not one of these */
+    static void only(JsonNode object, String... known) {
+        for (var field : object.properties()) {
+            if (!List.of(known).contains(field.getKey())) {
+                throw new HttpError(422, "unknown field " + field.getKey() + "; the fields are " + String.join(", ", known));
+            }
+        }
+    }
+
+    /** Empty if it is missing or null. */
+    static Optional<Integer> number(JsonNode object, String field, int max) {
+        if (!object.hasNonNull(field)) {
+            return Optional.empty();
+        }
+        long number = Json.number(object, field);
+        if (number > max) {
+            throw new HttpError(422, field + " must be at most " + max + ", not " + number);
+        }
+        return Optional.of((int) number);
+    }
+}

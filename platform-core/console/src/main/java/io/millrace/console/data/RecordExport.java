@@ -1,0 +1,91 @@
+package io.millrace.console.data;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.http.HttpCall;
+import io.millrace.console.client.KafkaClients;
+import io.millrace.console.route.Json;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The records of a search as JSON lines, uncut and in the order of each partition. A request returns one chunk, so that the node's memory does not depend on the
+ * size of the topic.
+ *
+ * <p>Takes the parameters of {@link Records}, where {@code from} is {@code oldest} unless given, and the cursors {@code after} and {@code until}. The response
+ * has both for the next request, and {@code more} if one is needed.
+ */
+final class RecordExport {
+
+    private static final int CHUNK_CHARS = 2 << 20;
+    private static final Duration CHUNK_TIME = Duration.ofSeconds(3);
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    private final KafkaClients clients;
+    private final Converters converters;
+
+    RecordExport(KafkaClients clients, Converters converters) {
+        this.clients = clients;
+        this.converters = converters;
+    }
+
+    ObjectNode next(String topic, HttpCall call) throws Exception {
+        RecordQuery query = new RecordQuery(topic, call);
+        RecordSearch search = new RecordSearch(converters, topic, call, Json.body(call));
+        List<TopicPartition> partitions = query.partitions(clients);
+        return clients.read(reader -> {
+            reader.assign(partitions);
+            Map<TopicPartition, Long> begins = reader.beginningOffsets(partitions);
+            Map<TopicPartition, Long> ends = reader.endOffsets(partitions);
+            Map<TopicPartition, Long> from = query.has("after") ? query.cursor("after", begins, begins, ends)
+                    : query.starts(reader, call.parameter("from").orElse("oldest"), begins, ends);
+            // Nothing is read of a partition that the cursor does not name.
+            Map<TopicPartition, Long> until = query.has("until") ? query.cursor("until", begins, begins, ends) : ends;
+            return chunk(reader, search, from, until, CHUNK_CHARS, System.nanoTime() + CHUNK_TIME.toNanos());
+        });
+    }
+
+    /**
+     * @param chars    the chunk ends with the line that reaches this length
+     * @param deadline by {@link System#nanoTime}
+     */
+    static ObjectNode chunk(Consumer<byte[], byte[]> reader, Scan.Selection selection, Map<TopicPartition, Long> from, Map<TopicPartition, Long> until, int chars,
+            long deadline) throws InterruptedException {
+        Map<TopicPartition, Long> next = new HashMap<>(from);
+        List<TopicPartition> unread = unread(next, until);
+        reader.assign(unread);
+        unread.forEach(partition -> reader.seek(partition, from.get(partition)));
+        StringBuilder lines = new StringBuilder();
+        int count = 0;
+        while (!unread.isEmpty() && lines.length() < chars && System.nanoTime() < deadline) {
+            ConsumerRecords<byte[], byte[]> polled = reader.poll(POLL);
+            for (TopicPartition partition : unread) {
+                long end = until.get(partition);
+                next.put(partition, Math.min(reader.position(partition), end));
+                for (ConsumerRecord<byte[], byte[]> record : selection.of(polled.records(partition).stream().filter(one -> one.offset() < end).toList())) {
+                    if (lines.length() >= chars) {
+                        next.put(partition, record.offset());
+                        break;
+                    }
+                    lines.append(RecordJson.of(record)).append('\n');
+                    count++;
+                }
+                if (next.get(partition) >= end) {
+                    reader.pause(List.of(partition));
+                }
+            }
+            unread = unread(next, until);
+        }
+        return Json.object().put("lines", lines.toString()).put("count", count).put("more", !unread.isEmpty()).put("after", RecordQuery.cursor(next))
+                .put("until", RecordQuery.cursor(until));
+    }
+
+    private static List<TopicPartition> unread(Map<TopicPartition, Long> next, Map<TopicPartition, Long> until) {
+        return next.keySet().stream().filter(partition -> next.get(partition) < until.get(partition)).toList();
+    }
+}

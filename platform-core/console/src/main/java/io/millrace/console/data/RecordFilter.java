@@ -1,0 +1,124 @@
+package io.millrace.console.data;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.apache.kafka.common.header.Header;
+
+/**
+ * What a user searches records for: an exact key, a text, or both. Both are compared with what the user sees in the console, which is more than the stored
+ * bytes. Immutable.
+ */
+final class RecordFilter {
+
+    /** JSON inside a JSON string is escaped once more, as in a captured {@code json} column. */
+    private static final int MAX_ESCAPE_DEPTH = 3;
+
+    private final String key;
+    private final byte[] keyBytes;
+    private final String compactKey;
+    /** Null unless the key is a whole number. */
+    private final Long keyNumber;
+    /** Case-folded, in composed and decomposed Unicode; empty for any text. */
+    private final List<String> texts;
+    /** Whether the text spans JSON tokens, so that the whitespace between them must not matter. */
+    private final boolean spansTokens;
+
+    /** @param key empty for any, as {@code text} */
+    RecordFilter(String key, String text) {
+        this.key = key;
+        this.keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        this.compactKey = JsonText.unescaped(JsonText.compact(key));
+        this.keyNumber = number(key);
+        this.spansTokens = text.contains("\":");
+        this.texts = text.isEmpty() ? List.of() : Stream.of(text, spansTokens ? JsonText.compact(text) : text)
+                .flatMap(one -> Stream.of(one, Normalizer.normalize(one, Normalizer.Form.NFC), Normalizer.normalize(one, Normalizer.Form.NFD)))
+                .map(RecordFilter::folded).distinct().toList();
+    }
+
+    private static Long number(String text) {
+        try {
+            return Long.valueOf(text);
+        } catch (NumberFormatException _) {
+            return null;
+        }
+    }
+
+    boolean hasKey() {
+        return !key.isEmpty();
+    }
+
+    boolean hasText() {
+        return !texts.isEmpty();
+    }
+
+    /** The whole key, with its case: as text, as a JSON string without its quotes, as JSON with other whitespace, or as a big-endian int or long. */
+    boolean matchesKey(byte[] stored) {
+        if (!hasKey() || Arrays.equals(stored, keyBytes)) {
+            return true;
+        }
+        if (stored == null || stored.length == 0) {
+            return false;
+        }
+        if (keyNumber != null && isNumber(stored, keyNumber)) {
+            return true;
+        }
+        if (stored[0] != '"' && stored[0] != '{' && stored[0] != '[') {
+            return false;
+        }
+        String json = JsonText.unescaped(JsonText.compact(new String(stored, StandardCharsets.UTF_8)));
+        return json.equals(compactKey) || json.equals('"' + key + '"');
+    }
+
+    private static boolean isNumber(byte[] stored, long number) {
+        return switch (stored.length) {
+            case Integer.BYTES -> ByteBuffer.wrap(stored).getInt() == number;
+            case Long.BYTES -> ByteBuffer.wrap(stored).getLong() == number;
+            default -> false;
+        };
+    }
+
+    /** Whether the text is in a key or value, in any case, with or without JSON's escapes. */
+    boolean matchesText(byte[] stored) {
+        return !hasText() || (stored != null && contains(new String(stored, StandardCharsets.UTF_8)));
+    }
+
+    /** Whether the text is in the name or the value of a header. */
+    boolean matchesText(Iterable<Header> headers) {
+        for (Header header : headers) {
+            if (contains(header.key()) || matchesText(header.value())) {
+                return true;
+            }
+        }
+        return !hasText();
+    }
+
+    private boolean contains(String stored) {
+        return containsAtAnyDepth(stored) || (spansTokens && containsAtAnyDepth(JsonText.compact(stored)));
+    }
+
+    private boolean containsAtAnyDepth(String stored) {
+        String level = stored;
+        for (int depth = 0; depth <= MAX_ESCAPE_DEPTH; depth++) {
+            String folded = folded(level);
+            if (texts.stream().anyMatch(folded::contains)) {
+                return true;
+            }
+            String next = JsonText.unescaped(level);
+            if (next.length() == level.length()) {
+                break;
+            }
+            level = next;
+        }
+        return false;
+    }
+
+    /** Upper case, because lower case depends on a letter's position in Greek. Two capitals have no round trip and are replaced first. */
+    private static String folded(String text) {
+        return text.replace('İ', 'I').replace('ẞ', 'ß').toUpperCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,63 @@
+package io.millrace.console.data;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.MockConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
+
+/** A topic in memory, with consumers that return records from where they seek to, as with a broker. */
+record LogInMemory(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records, Map<TopicPartition, Long> begins, Map<TopicPartition, Long> ends) {
+
+    static final String TOPIC = "orders";
+
+    /** One to four partitions whose timestamps are in no order. Keys are numbers below 50. */
+    static LogInMemory random(Random random) {
+        LogInMemory log = new LogInMemory(new HashMap<>(), new HashMap<>(), new HashMap<>());
+        int partitions = 1 + random.nextInt(4);
+        for (int partition = 0; partition < partitions; partition++) {
+            TopicPartition at = new TopicPartition(TOPIC, partition);
+            long begin = random.nextInt(50);
+            long end = begin + random.nextInt(300);
+            List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+            for (long offset = begin; offset < end; offset++) {
+                records.add(record(partition, offset, random.nextInt(100), Integer.toString(random.nextInt(50))));
+            }
+            log.records.put(at, records);
+            log.begins.put(at, begin);
+            log.ends.put(at, end);
+        }
+        return log;
+    }
+
+    static ConsumerRecord<byte[], byte[]> record(int partition, long offset, long timestamp, String key) {
+        return new ConsumerRecord<>(TOPIC, partition, offset, timestamp, TimestampType.CREATE_TIME, 1, 1, key.getBytes(StandardCharsets.UTF_8), new byte[] {1},
+                new RecordHeaders(), Optional.empty());
+    }
+
+    static Scan.Selection withKey(String key) {
+        RecordFilter filter = new RecordFilter(key, "");
+        return polled -> polled.stream().filter(record -> filter.matchesKey(record.key())).toList();
+    }
+
+    Consumer<byte[], byte[]> consumer() {
+        MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest") {
+            @Override
+            public synchronized void seek(TopicPartition partition, long offset) {
+                super.seek(partition, offset);
+                records.get(partition).stream().filter(record -> record.offset() >= offset).forEach(this::addRecord);
+            }
+        };
+        consumer.updateBeginningOffsets(begins);
+        consumer.updateEndOffsets(ends);
+        return consumer;
+    }
+}
