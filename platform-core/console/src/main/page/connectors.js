@@ -1,11 +1,29 @@
 /** Connectors: how they fare, what went wrong with which record, and their buttons. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
+import {link} from './address.js';
 import {askFor, say} from './dialog.js';
 import {Rates, count, rate, time} from './figures.js';
-import {shortClass, worst} from './graph.js';
+import {completed, shortClass, worst} from './graph.js';
 import {ask, get, path} from './platform.js';
+import {NATURAL, table} from './table.js';
 import {View, empty, state, tabs, trail} from './view.js';
+
+const errorsOf = connector => connector.metrics.tasks.reduce((sum, task) => sum + task.errors, 0);
+const figure = (title, value, written = count) => ({title, kind: 'number', value, cell: row => written(value(row))});
+
+const CONNECTOR_COLUMNS = [
+  {title: 'Connector', kind: 'name', value: one => one.name, cell: one => html`<a href=${link('connectors', one.name)}>${one.name}</a>`},
+  {title: 'State', value: one => worst(one.status), cell: one => state(worst(one.status))},
+  {title: 'Type', value: one => `${one.info.type} · ${shortClass(one.info.config['connector.class'])}`},
+  figure('Rate', one => one.rate, rate), figure('Lag', one => one.metrics.lag), figure('Errors', errorsOf),
+];
+const TASK_COLUMNS = [
+  {title: 'Task', kind: 'number', value: task => task.id},
+  {title: 'State', value: task => task.state, cell: task => state(task.state)},
+  figure('Rate', task => task.rate, rate), figure('Records', task => task.records), figure('Lag', task => task.lag), figure('Errors', task => task.errors),
+  figure('Skipped', task => task.skipped), {title: 'Last commit', value: task => task.last_commit_ms, cell: task => time(task.last_commit_ms)},
+];
 
 export class Connectors extends View {
   #rates = new Rates();
@@ -14,18 +32,14 @@ export class Connectors extends View {
   constructor() {
     super();
     this.watch(async () => {
-      this.#all = Object.entries(await get('connectors?expand=status&expand=info&expand=metrics'))
-        .map(([name, one]) => ({name, ...one, rate: this.#rates.of(name, one.metrics.records)})).sort((a, b) => a.name.localeCompare(b.name));
+      this.#all = completed(await get('connectors?expand=status&expand=info&expand=metrics'))
+        .map(one => ({...one, rate: this.#rates.of(one.name, one.metrics.records ?? 0)})).sort((a, b) => NATURAL.compare(a.name, b.name));
     });
   }
 
   draw() {
-    return html`<header>${trail(['Connectors'])}<a class="button main" href="#/new/connector">New connector</a></header>${this.trouble()}
-      ${this.#all === null ? nothing : this.#all.length === 0 ? empty('There are no connectors yet. One brings data in or takes it out.')
-        : html`<div class="scroll"><table><thead><tr><th>Connector</th><th>State</th><th>Kind</th><th class="number">Records</th><th class="number">Behind</th>
-          <th class="number">Errors</th></tr></thead><tbody>${this.#all.map(one => html`<tr><td class="name"><a href="#/connectors/${encodeURIComponent(one.name)}">${one.name}</a></td>
-          <td>${state(worst(one.status))}</td><td>${one.info.type} · ${shortClass(one.info.config['connector.class'])}</td><td class="number">${rate(one.rate)}</td>
-          <td class="number">${count(one.metrics.lag)}</td><td class="number">${count(one.metrics.tasks.reduce((sum, task) => sum + task.errors, 0))}</td></tr>`)}</tbody></table></div>`}`;
+    return html`<header>${trail(['Connectors'])}<a class="button main" href="#/new/connector">Create connector</a></header>${this.trouble()}
+      ${this.#all === null ? nothing : this.#all.length === 0 ? empty('There are no connectors yet. One brings data in or takes it out.') : table(CONNECTOR_COLUMNS, this.#all)}`;
   }
 }
 
@@ -71,13 +85,10 @@ export class Connector extends View {
     return html`<p>${state(worst(this.#status))} ${type} ${connector.version ?? ''}${topics.length ? html`, ${type === 'sink' ? 'reads' : 'writes'}
         ${topics.map((topic, i) => html`${i ? ', ' : ''}<a href="#/topics/${encodeURIComponent(topic)}">${topic}</a>`)}` : nothing}</p>
       ${connector.trace ? trace(connector.trace) : nothing}
-      ${tasks.length === 0 ? empty('It has no tasks.') : html`<div class="scroll"><table><thead><tr><th class="number">Task</th><th>State</th><th class="number">Records</th><th class="number">In all</th>
-        <th class="number">Behind</th><th class="number">Errors</th><th class="number">Skipped</th><th>Last commit</th></tr></thead><tbody>${tasks.map(task => {
-          const figures = this.#metrics.tasks.find(one => one.id === task.id) ?? {};
-          return html`<tr><td class="number">${task.id}</td><td>${state(task.state)}</td><td class="number">${rate(this.#rates.of(task.id, figures.records ?? 0))}</td>
-            <td class="number">${count(figures.records)}</td><td class="number">${count(figures.lag)}</td><td class="number">${count(figures.errors)}</td>
-            <td class="number">${count(figures.skipped)}</td><td>${time(figures.last_commit_ms)}</td></tr>`;
-        })}</tbody></table></div>${tasks.filter(task => task.trace).map(task => html`<h2>Task ${task.id}</h2>${trace(task.trace)}`)}`}`;
+      ${tasks.length === 0 ? empty('It has no tasks.') : html`${table(TASK_COLUMNS, tasks.map(task => {
+        const figures = this.#metrics.tasks.find(one => one.id === task.id) ?? {};
+        return {...figures, ...task, rate: this.#rates.of(task.id, figures.records ?? 0)};
+      }))}${tasks.filter(task => task.trace).map(task => html`<h2>Task ${task.id}</h2>${trace(task.trace)}`)}`}`;
   }
 
   #errors() {
@@ -103,7 +114,7 @@ export class Connector extends View {
 
   #delete() {
     askFor({
-      title: `Delete ${this.#name}?`, act: 'Delete it', isRisky: true, body: () => html`<p>Its topics stay. One that is made again under this name goes on where it was.</p>`,
+      title: `Delete ${this.#name}?`, act: 'Delete', isRisky: true, body: () => html`<p>Its topics stay. One that is made again under this name goes on where it was.</p>`,
       action: async () => {
         await ask('DELETE', path('connectors', this.#name));
         location.hash = '#/connectors';
@@ -117,7 +128,8 @@ export class Connector extends View {
 function place(record) {
   const {topic, partition, offset, ...more} = record;
   const rest = Object.entries(more).map(([name, value]) => `${name} ${value}`).join(', ');
-  return html`record ${topic ? html`<a href="#/topics/${encodeURIComponent(topic)}">${topic}</a>` : nothing}${partition === undefined ? '' : ` partition ${partition}`}${offset === undefined
+  const at = partition === undefined || offset === undefined ? link('topics', topic) : link('topics', topic, 'messages', partition, offset);
+  return html`record ${topic ? html`<a href=${at}>${topic}</a>` : nothing}${partition === undefined ? '' : ` partition ${partition}`}${offset === undefined
     ? '' : ` offset ${offset}`} ${rest}`;
 }
 

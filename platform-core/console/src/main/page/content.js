@@ -1,16 +1,22 @@
 /** Keys, values and headers of records: what they are, and how one reads them. Whatever they hold stays text. */
 
-import {html, nothing} from './lib/lit-html/lit-html.js';
-import {size} from './figures.js';
+import {html} from './lib/lit-html/lit-html.js';
 
-const TOKENS = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*|true|false|null|[[\]{},:]/g;
+const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|true|false|null|[[\]{},:]/g;
 const UNPRINTABLE = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f]/;
 const MOST_HEX_BYTES = 4096;
+/** Longer JSON is indented but not coloured: an element for each token would stall the page. */
+const MOST_COLOURED = 100_000;
+const MOST_INDENTS = 40;
+/** A run of Unicode escapes, or any other escape, which is matched so that an escaped backslash begins none. */
+const ESCAPES = /(?:\\u[0-9a-fA-F]{4})+|\\./g;
+const VISIBLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S}]+$/u;
 
 /**
  * @typedef {object} Content
  * @property {'none'|'json'|'text'|'bytes'} kind
  * @property {string} text for one line
+ * @property {string} [source] the text as it is stored
  * @property {Uint8Array} [bytes]
  * @property {boolean} isCut whether there is more of it than was sent here
  */
@@ -31,7 +37,16 @@ export function read(base64, length) {
   if (text === null || UNPRINTABLE.test(text)) {
     return {kind: 'bytes', text: described(bytes), bytes, isCut};
   }
-  return {kind: !isCut && isJson(text) ? 'json' : 'text', text, bytes, isCut};
+  const kind = !isCut && isJson(text) ? 'json' : 'text';
+  return {kind, text: kind === 'json' ? unescaped(text) : text, source: text, bytes, isCut};
+}
+
+/** Shows Z\u00fcrich as Zürich. Escapes stay where the character would be invisible or would end the string. */
+function unescaped(json) {
+  return json.replace(ESCAPES, escape => {
+    const text = escape[1] === 'u' ? JSON.parse(`"${escape}"`) : '';
+    return VISIBLE.test(text) && !/["\\]/.test(text) ? text : escape;
+  });
 }
 
 function isJson(text) {
@@ -59,17 +74,20 @@ function hex(bytes) {
   return Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join(' ');
 }
 
-/** On as many lines as it needs. Numbers keep the digits that they were sent with. */
-export function whole(content) {
-  const more = content.isCut ? html`<p class="hint">The first ${size(content.bytes.length)} of it.</p>` : nothing;
-  return html`<pre tabindex="0">${content.kind === 'json' ? pretty(content.text) : content.kind === 'bytes' ? dump(content.bytes) : content.text}</pre>${more}`;
+/**
+ * On as many lines as it needs. Numbers keep the digits that they were sent with.
+ *
+ * @param {boolean} isRaw whether JSON stays as it is stored
+ */
+export function whole(content, isRaw) {
+  return html`<pre tabindex="0">${content.kind === 'bytes' ? dump(content.bytes) : content.kind === 'json' && !isRaw ? pretty(content.text) : content.source}</pre>`;
 }
 
 function pretty(json) {
   const parts = [];
   let depth = 0;
   let before = '';
-  const line = () => parts.push('\n' + '  '.repeat(depth));
+  const line = () => parts.push('\n' + '  '.repeat(Math.min(depth, MOST_INDENTS)));
   const tokens = json.match(TOKENS) ?? [];
   tokens.forEach((token, i) => {
     if (token === '}' || token === ']') {
@@ -81,13 +99,13 @@ function pretty(json) {
       line();
     }
     const kind = token[0] === '"' ? (tokens[i + 1] === ':' ? 'name' : 'string') : /[-\d]/.test(token[0]) ? 'number' : token.length > 1 ? 'word' : '';
-    parts.push(kind ? html`<span class="json-${kind}">${token}</span>` : token === ':' ? ': ' : token);
+    parts.push(kind && json.length <= MOST_COLOURED ? html`<span class="json-${kind}">${token}</span>` : token === ':' ? ': ' : token);
     if (token === '{' || token === '[') {
       depth++;
     }
     before = token;
   });
-  return parts;
+  return json.length <= MOST_COLOURED ? parts : parts.join('');
 }
 
 function dump(bytes) {
@@ -96,5 +114,5 @@ function dump(bytes) {
     const row = bytes.subarray(at, at + 16);
     lines.push(`${at.toString(16).padStart(6, '0')}  ${hex(row).padEnd(47)}  ${Array.from(row, byte => byte > 31 && byte < 127 ? String.fromCharCode(byte) : '.').join('')}`);
   }
-  return lines.join('\n') + (bytes.length > MOST_HEX_BYTES ? '\n…' : '');
+  return lines.join('\n') + (bytes.length > MOST_HEX_BYTES ? '\n… download it for the rest' : '');
 }

@@ -35,7 +35,7 @@ export async function choose(topic, then) {
   const settings = Object.entries(before.value?.settings ?? before.key?.settings ?? {}).map(setting => setting.join('=')).join('\n');
   const {names = []} = await get('console/data/converters');
   askFor({
-    title: `How to read ${topic}`, act: 'Read it so',
+    title: `How to read ${topic}`, act: 'Apply',
     body: () => html`${Object.entries(PARTS).map(([part, title]) => html`<label>${title}
         <select name=${part}><option value="">as the topic’s connectors do</option>
           <option value="-" ?selected=${before[part]?.name === ''}>as they are stored</option>

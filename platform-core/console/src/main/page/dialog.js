@@ -8,11 +8,11 @@ let open = null;
 let element = null;
 
 /**
- * @param {{title: string, body?: () => unknown, act: string, isRisky?: boolean, action: (form: FormData) => Promise<string|void>}} asked
+ * @param {{title: string, body?: () => unknown, act: string, isRisky?: boolean, action: (form: FormData, cancelled: AbortSignal) => Promise<string|void>}} asked
  *   body is drawn again with the page; action's text, if it has one, is said when it is done
  */
 export function askFor(asked) {
-  open = {...asked, problem: '', isBusy: false};
+  open = {...asked, problem: '', isBusy: false, closing: new AbortController()};
   redraw();
 }
 
@@ -23,7 +23,7 @@ async function act(event) {
   asked.problem = '';
   redraw();
   try {
-    const said = await asked.action(new FormData(event.target));
+    const said = await asked.action(new FormData(event.target), asked.closing.signal);
     if (open === asked) {
       element.close();
     }
@@ -36,6 +36,7 @@ async function act(event) {
 }
 
 function closed() {
+  open?.closing.abort();
   open = null;
   redraw();
 }

@@ -82,7 +82,7 @@ function figures({points, rate: pace, lag}) {
   const middle = [(a + x) / 2, (b + y) / 2];
   return svg`<g class="figures" text-anchor="middle">
     ${pace === undefined ? nothing : svg`<text x=${middle[0]} y=${middle[1] - 5}>${rate(pace)}</text>`}
-    ${lag ? svg`<text class=${isBehind(lag, pace) ? 'behind' : ''} x=${middle[0]} y=${middle[1] + 12}>${count(lag)} behind</text>` : nothing}</g>`;
+    ${lag ? svg`<text class=${isBehind(lag, pace) ? 'behind' : ''} x=${middle[0]} y=${middle[1] + 12}>lag ${count(lag)}</text>` : nothing}</g>`;
 }
 
 /** The drawing turns with the window. */

@@ -41,7 +41,7 @@ export class NewConnector extends View {
     const one = found => html`<li><a class="choice" href="#/new/connector/${encodeURIComponent(found.class)}"><b>${shortClass(found.class)}</b>
       ${PURPOSES[found.class] ? html`<span class="purpose">${PURPOSES[found.class]}</span>` : nothing}<span>${breakable(found.class)}</span><small>${found.version}</small></a></li>`;
     const all = type => this.#classes.filter(found => found.type === type).map(one);
-    return html`<header>${trail(['Connectors', '#/connectors'], ['New connector'])}</header>${this.trouble()}
+    return html`<header>${trail(['Connectors', '#/connectors'], ['Create connector'])}</header>${this.trouble()}
       ${this.#classes === null ? nothing : html`<h2>Bring data in</h2><ul class="choices">${all('source')}</ul><h2>Take data out</h2><ul class="choices">${all('sink')}</ul>
         <p class="hint">There are more: any plugin for Kafka Connect can be <a href="#/plugins">installed</a>, and is here then.</p>`}`;
   }
@@ -111,7 +111,7 @@ export class ConnectorForm extends View {
       await this.#check();
       const wrong = this.#wrong();
       if (wrong.length) {
-        throw new Error(`${wrong.length === 1 ? 'One setting has' : `${wrong.length} settings have`} to be mended first: ${wrong.map(one => one.value.name).join(', ')}.`);
+        throw new Error(`${wrong.length === 1 ? 'One setting has' : `${wrong.length} settings have`} to be fixed first: ${wrong.map(one => one.value.name).join(', ')}.`);
       }
       if (this.#isNew) {
         await ask('POST', 'connectors', {name: this.#name, config: this.#config});
@@ -122,7 +122,7 @@ export class ConnectorForm extends View {
     this.#isBusy = false;
     if (isMade) {
       location.hash = `#/connectors/${encodeURIComponent(this.#name)}`;
-      say(this.#isNew ? `Connector ${this.#name} is made.` : `Connector ${this.#name} is changed.`);
+      say(this.#isNew ? `Connector ${this.#name} is created.` : `Connector ${this.#name} is changed.`);
     } else {
       redraw();
       document.querySelector('[aria-invalid=true]')?.focus();
@@ -134,11 +134,11 @@ export class ConnectorForm extends View {
   }
 
   draw() {
-    const at = this.#isNew ? [['Connectors', '#/connectors'], ['New connector', '#/new/connector'], [shortClass(this.#config[CLASS])]]
+    const at = this.#isNew ? [['Connectors', '#/connectors'], ['Create connector', '#/new/connector'], [shortClass(this.#config[CLASS])]]
       : [['Connectors', '#/connectors'], [this.#name, `#/connectors/${encodeURIComponent(this.#name)}`], ['Change']];
     return html`<header>${trail(...at)}</header>
       ${this.#checked === null ? this.trouble() : html`<form class="connector" novalidate @submit=${event => this.#submitted(event)}>
-        ${this.#isNew ? html`<div class="field"><label for="name">Name <i class="needed">needed</i></label>
+        ${this.#isNew ? html`<div class="field"><label for="name">Name <i class="needed">required</i></label>
           <input id="name" name="name" required autocomplete="off" aria-invalid=${this.#isAsked && !this.#name} .value=${live(this.#name)}
             @input=${event => {
               this.#name = event.target.value.trim();
@@ -150,7 +150,7 @@ export class ConnectorForm extends View {
             this.#hasAll = event.target.checked;
             redraw();
           }}> all settings</label>
-          <button class="main" ?disabled=${this.#isBusy}>${this.#isBusy ? 'One moment…' : this.#isNew ? 'Make it' : 'Change it'}</button></p></div>
+          <button class="main" ?disabled=${this.#isBusy}>${this.#isBusy ? 'One moment…' : this.#isNew ? 'Create' : 'Save'}</button></p></div>
       </form>${this.#asJson()}`}`;
   }
 
@@ -162,7 +162,10 @@ export class ConnectorForm extends View {
         groups.set(group, [...groups.get(group) ?? [], one]);
       }
     }
-    const order = [...groups].sort(([a], [b]) => COMMON.has(a) - COMMON.has(b));
+    // What is required comes first, among the groups and in each.
+    const isRequired = one => Boolean(one.definition.required);
+    groups.forEach(all => all.sort((a, b) => isRequired(b) - isRequired(a)));
+    const order = [...groups].sort(([a, ofA], [b, ofB]) => COMMON.has(a) - COMMON.has(b) || ofB.some(isRequired) - ofA.some(isRequired));
     return order.map(([name, all]) => {
       const isShort = !COMMON.has(name) && all.length <= SHORT;
       const shown = all.filter(one => this.#hasAll || isShort || this.#matters(one, COMMON.has(name)));
@@ -183,7 +186,7 @@ export class ConnectorForm extends View {
     const choices = definition.type === 'BOOLEAN' ? ['true', 'false'] : value.recommended_values;
     const attributes = {id: `setting ${name}`, standard: definition.type === 'PASSWORD' ? '' : definition.default_value ?? ''};
     return html`<div class="field"><label for=${attributes.id}>${definition.display_name && definition.display_name !== name ? definition.display_name : name}
-        ${definition.required ? html`<i class="needed">needed</i>` : nothing}</label>
+        ${definition.required ? html`<i class="needed">required</i>` : nothing}</label>
       ${this.#input(name, given, definition, choices, attributes, errors.length > 0)}
       ${errors.map(error => html`<p class="wrong" id="wrong ${name}">${error}</p>`)}
       <p class="hint">${definition.display_name && definition.display_name !== name ? html`<code>${name}</code> ` : nothing}${definition.documentation}</p></div>`;

@@ -1,5 +1,7 @@
 /** Who writes to which topic and who reads from it, as boxes and arrows, by what the platform tells of its parts. */
 
+import {some} from './figures.js';
+
 const MOST_IDLE_TOPICS = 12;
 const INTERNAL = /^(__|connect-(configs|offsets|status)$)/;
 /** Topics that the platform makes for itself. */
@@ -28,13 +30,14 @@ export function graph({connectors, jobs, topics, groups}, rates) {
   };
   const writes = (from, name) => arrows.push({from, to: topic(name), rate: pace(`topic ${name}`, known.get(name)?.in)});
   const reads = (to, name, group) => {
-    const lag = groups.find(one => one.id === group)?.topics[name];
+    const lags = groups.find(one => one.id === group)?.topics ?? {};
+    const lag = Object.hasOwn(lags, name) ? lags[name] ?? undefined : undefined;
     // What has come, less what still waits.
     const read = lag === undefined || !known.has(name) ? undefined : pace(`${to} ${name}`, known.get(name).in - lag);
     arrows.push({from: topic(name), to, lag, rate: read});
   };
 
-  for (const [name, {status, info, metrics, topics: used}] of Object.entries(connectors)) {
+  for (const {name, status, info, metrics, topics: used} of completed(connectors)) {
     const id = `connector ${name}`;
     const isSink = info.type === 'sink';
     boxes.set(id, {id, kind: info.type, name, about: shortClass(info.config['connector.class']), at: `#/connectors/${encodeURIComponent(name)}`,
@@ -51,8 +54,8 @@ export function graph({connectors, jobs, topics, groups}, rates) {
   const inside = new Set([...jobs.map(job => job.name), ...Object.keys(connectors).map(name => `connect-${name}`)]);
   for (const group of groups.filter(one => !inside.has(one.id) && Object.keys(one.topics).length)) {
     const id = `group ${group.id}`;
-    boxes.set(id, {id, kind: 'group', name: group.id, about: group.members ? `${group.members} reading` : 'nobody reading', at: `#/groups/${encodeURIComponent(group.id)}`, errors: 0});
-    Object.keys(group.topics).filter(one => !INTERNAL.test(one)).forEach(one => reads(id, one, group.id));
+    boxes.set(id, {id, kind: 'group', name: group.id, about: group.members === null ? '' : some(group.members, 'member'), at: `#/groups/${encodeURIComponent(group.id)}`, errors: 0});
+    Object.keys(group.topics).filter(one => !isInternal(known.get(one) ?? {name: one})).forEach(one => reads(id, one, group.id));
   }
   const idle = topics.filter(one => !isInternal(one) && !boxes.has(`topic ${one.name}`)
     && !jobs.some(job => one.name.startsWith(`${job.name}-`) && /-(changelog|repartition)$/.test(one.name)));
@@ -62,6 +65,12 @@ export function graph({connectors, jobs, topics, groups}, rates) {
   idle.slice(0, MOST_IDLE_TOPICS).forEach(one => topic(one.name));
   const all = [...boxes.values()];
   return {boxes: all.slice(0, used), arrows, idle: all.slice(used), hidden: Math.max(0, idle.length - MOST_IDLE_TOPICS)};
+}
+
+/** A list of the connectors of an expanded GET /connectors. One that is just being created or deleted lacks some parts. */
+export function completed(connectors) {
+  return Object.entries(connectors).map(([name, one]) => ({name, status: one.status ?? {connector: {state: 'UNKNOWN'}, tasks: []},
+    info: {type: 'unknown', config: {}, ...one.info}, metrics: {tasks: [], ...one.metrics}, topics: one.topics ?? []}));
 }
 
 /** What has this text in its name, what leads to it and what it leads to. */

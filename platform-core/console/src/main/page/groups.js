@@ -1,30 +1,57 @@
-/** Consumer groups: how far behind they are, and where they go on. */
+/** Consumer groups with their lag and offsets, and the other groups that a cluster has, such as those of Connect workers. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
+import {link, parameter} from './address.js';
 import {askFor} from './dialog.js';
 import {count, some} from './figures.js';
 import {ask, get, path} from './platform.js';
 import {reset} from './reset.js';
+import {filterField, matches, noMatch, table} from './table.js';
 import {View, empty, state, trail} from './view.js';
 
 const at = (...parts) => path('console', 'data', 'groups', ...parts);
+/** A group that only commits offsets has no protocol. */
+const typeOf = group => group.protocol || 'consumer';
+const lagOf = one => one.offset === undefined || one.end === null ? null : Math.max(0, one.end - one.offset);
+
+const GROUP_COLUMNS = [
+  {title: 'Group', kind: 'name', value: group => group.id, cell: group => html`<a href=${link('groups', group.id)}>${group.id}</a>`},
+  {title: 'Type', value: typeOf},
+  {title: 'State', value: group => group.state, cell: group => state(group.state)},
+  {title: 'Members', kind: 'number', value: group => group.members},
+  {title: 'Lag', kind: 'number', value: group => group.lag, cell: group => count(group.lag)},
+  {title: 'Topics', kind: 'long', value: group => Object.keys(group.topics).join(', ')},
+];
+const PARTITION_COLUMNS = [
+  {title: 'Topic', kind: 'name', value: one => one.topic, cell: one => html`<a href=${link('topics', one.topic)}>${one.topic}</a>`},
+  {title: 'Partition', kind: 'number', value: one => one.partition},
+  {title: 'Committed offset', kind: 'number', value: one => one.offset},
+  {title: 'End offset', kind: 'number', value: one => one.end},
+  {title: 'Lag', kind: 'number', value: lagOf, cell: one => count(lagOf(one))},
+  {title: 'Member', value: one => one.member},
+];
+const MEMBER_COLUMNS = [
+  {title: 'Client ID', value: member => member.client, cell: member => html`<span title=${member.id}>${member.client}</span>`},
+  {title: 'Host', value: member => member.host.replace(/^\//, '')},
+  {title: 'Partitions', kind: 'number', value: member => member.partitions},
+];
 
 export class Groups extends View {
   #groups = null;
+  #problems = [];
 
   constructor() {
     super();
     this.watch(async () => {
-      this.#groups = (await get('console/data/groups')).groups;
+      ({groups: this.#groups, problems: this.#problems} = await get(at()));
     });
   }
 
   draw() {
-    return html`<header>${trail(['Groups'])}</header>${this.trouble()}
-      ${this.#groups === null ? nothing : this.#groups.length === 0 ? empty('Nobody has read with a group yet.')
-        : html`<div class="scroll"><table><thead><tr><th>Group</th><th>State</th><th class="number">Members</th><th class="number">Behind</th><th>Topics</th></tr></thead>
-          <tbody>${this.#groups.map(group => html`<tr><td class="name"><a href="#/groups/${encodeURIComponent(group.id)}">${group.id}</a></td><td>${state(group.state)}</td>
-            <td class="number">${group.members ?? '–'}</td><td class="number">${count(group.lag)}</td><td class="long">${Object.keys(group.topics).join(', ')}</td></tr>`)}</tbody></table></div>`}`;
+    const shown = (this.#groups ?? []).filter(group => matches(group.id, ...Object.keys(group.topics)));
+    return html`<header>${trail(['Consumer groups'])}${filterField('Search groups')}</header>${this.trouble()}
+      ${this.#problems.map(problem => html`<p class="trouble">${problem}</p>`)}
+      ${this.#groups === null ? nothing : shown.length ? table(GROUP_COLUMNS, shown) : empty(parameter('find') ? noMatch('group') : 'There are no consumer groups yet.')}`;
   }
 }
 
@@ -44,31 +71,30 @@ export class Group extends View {
 
   draw() {
     const group = this.#group;
-    return html`<header>${trail(['Groups', '#/groups'], [this.#id])}
-        <button ?disabled=${!group?.partitions.length} @click=${() => this.#reset()}>Reset offsets</button>
+    return html`<header>${trail(['Consumer groups', '#/groups'], [this.#id])}
+        <button ?disabled=${!group?.partitions.length} @click=${() => reset(this.#id, group, () => this.#look())}>Reset offsets</button>
         <button class="risky" @click=${() => this.#delete()}>Delete</button></header>${this.trouble()}
-      ${group === null ? nothing : html`<p>${state(group.state)} ${group.members.length ? some(group.members.length, 'member') : 'Nobody is in it.'}</p>
-        <div class="scroll"><table><thead><tr><th>Topic</th><th class="number">Partition</th><th class="number">Offset</th><th class="number">End</th>
-          <th class="number">Behind</th><th>Member</th></tr></thead><tbody>${group.partitions.map(one => html`<tr>
-          <td class="name"><a href="#/topics/${encodeURIComponent(one.topic)}">${one.topic}</a></td><td class="number">${one.partition}</td><td class="number">${one.offset ?? '–'}</td>
-          <td class="number">${one.end ?? '–'}</td><td class="number">${one.offset === undefined || one.end === null ? '–' : count(Math.max(0, one.end - one.offset))}</td>
-          <td>${one.member}</td></tr>`)}</tbody></table></div>
-        ${group.members.length ? html`<h2>Members</h2><div class="scroll"><table><thead><tr><th>Client</th><th>Host</th><th class="number">Partitions</th></tr></thead>
-          <tbody>${group.members.map(member => html`<tr><td title=${member.id}>${member.client}</td><td>${member.host.replace(/^\//, '')}</td><td class="number">${member.partitions}</td></tr>`)}</tbody></table></div>` : nothing}`}`;
-  }
-
-  #reset() {
-    reset(this.#id, this.#group, () => this.#look());
+      ${group === null ? nothing : html`<p>${state(group.state)} ${membership(group)}</p>
+        ${group.partitions.length ? table(PARTITION_COLUMNS, group.partitions) : nothing}
+        ${group.members?.length ? html`<h2>Members</h2>${table(MEMBER_COLUMNS, group.members, {name: 'members'})}` : nothing}`}`;
   }
 
   #delete() {
     askFor({
-      title: `Delete ${this.#id}?`, act: 'Delete it', isRisky: true, body: () => html`<p>The group begins anew when somebody reads with it again.</p>`,
+      title: `Delete ${this.#id}?`, act: 'Delete', isRisky: true,
+      body: () => html`<p>Its committed offsets are deleted. Consumers that join it later begin where their <code>auto.offset.reset</code> says.</p>`,
       action: async () => {
         await ask('DELETE', at(this.#id));
         location.hash = '#/groups';
-        return `Group ${this.#id} is deleted.`;
+        return `Group ${this.#id} deleted.`;
       },
     });
   }
+}
+
+function membership(group) {
+  if (group.members === null) {
+    return typeOf(group) === 'consumer' ? 'The assignments of its members cannot be read.' : `A group of type ${typeOf(group)}, not a consumer group. Its members are not shown.`;
+  }
+  return group.members.length ? some(group.members.length, 'member') : 'No active members';
 }

@@ -1,11 +1,22 @@
 /** Stream jobs, and the plan of one. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
+import {link} from './address.js';
 import {askFor, say} from './dialog.js';
 import {boxName, drawing} from './drawing.js';
 import {Rates, count, rate} from './figures.js';
 import {ask, get, path} from './platform.js';
+import {table} from './table.js';
 import {View, empty, state, tabs, trail} from './view.js';
+
+const COLUMNS = [
+  {title: 'Job', kind: 'name', value: job => job.name, cell: job => html`<a href=${link('jobs', job.name)}>${job.name}</a>`},
+  {title: 'State', value: job => job.state, cell: job => state(job.state)},
+  {title: 'Plugin', value: job => `${job.plugin ?? ''} ${job.plugin_version ?? ''}`},
+  {title: 'Rate', kind: 'number', value: job => job.rate, cell: job => rate(job.rate)},
+  {title: 'Lag', kind: 'number', value: job => job.lag, cell: job => count(job.lag)},
+  {title: 'State entries', kind: 'number', value: job => job.state_entries, cell: job => count(job.state_entries)},
+];
 
 export class Jobs extends View {
   #rates = new Rates();
@@ -19,18 +30,15 @@ export class Jobs extends View {
   }
 
   draw() {
-    return html`<header>${trail(['Jobs'])}<button class="main" @click=${create}>New job</button></header>${this.trouble()}
+    return html`<header>${trail(['Jobs'])}<button class="main" @click=${create}>Create job</button></header>${this.trouble()}
       ${this.#jobs === null ? nothing : this.#jobs.length === 0 ? empty('No stream job runs.', html`<p class="hint">A job is a program for Kafka Streams in a <a href="#/plugins">plugin</a>.</p>`)
-        : html`<div class="scroll"><table><thead><tr><th>Job</th><th>State</th><th>Plugin</th><th class="number">Records</th><th class="number">Behind</th>
-          <th class="number">State entries</th></tr></thead><tbody>${this.#jobs.map(job => html`<tr><td class="name"><a href="#/jobs/${encodeURIComponent(job.name)}">${job.name}</a></td>
-          <td>${state(job.state)}</td><td>${job.plugin} ${job.plugin_version}</td><td class="number">${rate(job.rate)}</td><td class="number">${count(job.lag)}</td>
-          <td class="number">${count(job.state_entries)}</td></tr>`)}</tbody></table></div>`}`;
+        : table(COLUMNS, this.#jobs)}`;
   }
 }
 
 function create() {
   askFor({
-    title: 'New job', act: 'Start it',
+    title: 'Create job', act: 'Create',
     body: () => html`<label>Name <input name="name" required maxlength="100" pattern="[a-zA-Z0-9._\\-]+" title="letters, digits, dots, _ and -" autocomplete="off" autofocus></label>
       <label>Job or class, as its plugin has it <input name="job" required autocomplete="off" spellcheck="false"></label>
       <label>Settings, one a line <textarea name="config" rows="4" spellcheck="false" placeholder="name=value"></textarea></label>`,
@@ -75,7 +83,7 @@ export class Job extends View {
         <button class="risky" @click=${() => this.#delete()}>Delete</button></header>
       ${tabs(at, this.#part, {plan: 'Plan', text: 'Plan as text', settings: 'Settings'})}${this.trouble()}
       ${job === null ? nothing : html`<p>${state(job.state)} ${job.detail}</p>
-        ${job.engine ? html`<ul class="figures"><li><b>${rate(this.#rates.of('records', job.records))}</b> records</li><li><b>${count(job.lag)}</b> behind</li>
+        ${job.engine ? html`<ul class="figures"><li><b>${rate(this.#rates.of('records', job.records))}</b> records</li><li><b>${count(job.lag)}</b> lag</li>
           <li><b>${count(job.state_entries)}</b> entries of state</li><li><b>${count(job.late_records)}</b> late</li><li><b>${count(job.dropped_records)}</b> dropped</li>
           <li><b>${job.tasks}</b> tasks</li></ul>` : nothing}
         ${{plan: () => this.#drawn(), text: () => html`<pre tabindex="0">${this.#plan?.text}</pre>`, settings: () => this.#settings()}[this.#part]?.()}`}`;
@@ -101,7 +109,7 @@ export class Job extends View {
 
   #delete() {
     askFor({
-      title: `Delete ${this.#name}?`, act: 'Delete it', isRisky: true, body: () => html`<p>It stops. What it has written stays.</p>`,
+      title: `Delete ${this.#name}?`, act: 'Delete', isRisky: true, body: () => html`<p>It stops. What it has written stays.</p>`,
       action: async () => {
         await ask('DELETE', path('jobs', this.#name));
         location.hash = '#/jobs';

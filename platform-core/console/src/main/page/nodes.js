@@ -4,16 +4,36 @@ import {html, nothing} from './lib/lit-html/lit-html.js';
 import {Chart} from './chart.js';
 import {Rates, count, duration, size} from './figures.js';
 import {get} from './platform.js';
+import {table} from './table.js';
 import {View, state, trail} from './view.js';
+
+const usedShare = disk => disk.total > 0 ? 1 - disk.free / disk.total : null;
+
+const NODE_COLUMNS = [
+  {title: 'Node', kind: 'number', value: node => node.id},
+  {title: 'State', value: node => node.live ? 'OK' : 'DOWN',
+    cell: node => html`${state(node.live ? 'OK' : 'DOWN')} ${node.gone_since ? `since ${new Date(node.gone_since).toLocaleString()}` : ''}`},
+  {title: 'Kafka address', value: node => node.kafka},
+  {title: 'Leader of', kind: 'number', hint: 'Partitions that it leads', value: node => node.leads, cell: node => count(node.leads)},
+  {title: 'Roles', value: node => node.duties?.join(', ')},
+];
+const DISK_COLUMNS = [
+  {title: 'Node', kind: 'number', value: disk => disk.node},
+  {title: 'Directory', kind: 'long', value: disk => disk.path},
+  {title: 'Free', kind: 'number', value: disk => disk.free, cell: disk => size(disk.free)},
+  {title: 'Total', kind: 'number', value: disk => disk.total, cell: disk => size(disk.total)},
+  {title: 'Used', value: usedShare, cell: disk => disk.error ? html`<span class="state bad">${disk.error}</span>` : usedShare(disk) === null ? null
+    : html`<meter value=${usedShare(disk)} low="0.8" high="0.9" optimum="0">${Math.round(100 * usedShare(disk))} % full</meter>`},
+];
 
 export class Nodes extends View {
   #rates = new Rates();
   #status = null;
   #figures = null;
   #charts = {
-    records: new Chart('Records in, a second', ['records'], count),
-    bytes: new Chart('Traffic, a second', ['in', 'out'], size),
-    processor: new Chart('Processors busy', ['busy'], share => share.toFixed(1), false),
+    records: new Chart('Messages in per second', ['messages'], count),
+    bytes: new Chart('Bytes per second', ['in', 'out'], size),
+    processor: new Chart('CPU, 100 % per core', ['busy'], cores => `${Number((cores * 100).toFixed(1))} %`, false),
     heap: new Chart('Heap', ['used'], size),
   };
 
@@ -44,17 +64,18 @@ export class Nodes extends View {
       ${status === null ? nothing : html`<p>${state(status.state)} version ${status.version}, up for ${duration(status.uptime_ms)}, Kafka protocol on <code>${status.listen.kafka}</code></p>
         <ul class="findings">${status.health.filter(one => one.state !== 'OK').map(one => html`<li>${state(one.state)} <b>${one.kind} ${one.name}</b> ${one.detail}</li>`)}</ul>
         ${status.nodes ? this.#nodes(status) : nothing}`}
-      <div class="charts">${Object.values(this.#charts).map(chart => chart.draw())}</div>
-      ${this.#figures === null ? nothing : html`<h2>Disks</h2><div class="scroll"><table><thead><tr><th class="number">Node</th><th>Folder</th><th class="number">Free</th><th class="number">Of</th><th>Used</th></tr></thead>
-        <tbody>${this.#figures.disks.map(disk => html`<tr><td class="number">${disk.node}</td><td class="long">${disk.path}</td><td class="number">${size(disk.free)}</td>
-          <td class="number">${size(disk.total)}</td><td>${disk.error ? html`<span class="state bad">${disk.error}</span>` : disk.total > 0
-            ? html`<meter min="0" max=${disk.total} value=${disk.total - disk.free} low=${disk.total * 0.8} high=${disk.total * 0.9} optimum="0">${Math.round(100 - 100 * disk.free / disk.total)} % full</meter>` : nothing}</td></tr>`)}</tbody></table></div>`}`;
+      ${this.#figures === null ? nothing : this.#usage(this.#figures)}`;
+  }
+
+  /** A node on an external cluster has no broker whose traffic it could count. */
+  #usage({external, disks}) {
+    const charts = external ? [this.#charts.processor, this.#charts.heap] : Object.values(this.#charts);
+    return html`<div class="charts">${charts.map(chart => chart.draw())}</div>
+      ${disks.length ? html`<h2>${external ? 'Disks of the Kafka brokers' : 'Disks'}</h2>${table(DISK_COLUMNS, disks, {name: 'disks'})}` : nothing}`;
   }
 
   #nodes({nodes, partitions}) {
-    return html`<div class="scroll"><table><thead><tr><th class="number">Node</th><th>State</th><th>Kafka protocol</th><th class="number">Leads</th><th>Duties</th></tr></thead>
-      <tbody>${nodes.map(node => html`<tr><td class="number">${node.id}</td><td>${state(node.live ? 'OK' : 'DOWN')} ${node.gone_since ? `since ${new Date(node.gone_since).toLocaleString()}` : ''}</td>
-        <td>${node.kafka}</td><td class="number">${count(node.leads)}</td><td>${node.duties.join(', ')}</td></tr>`)}</tbody></table></div>
-      <p class="hint">${count(partitions.all)} partitions, ${count(partitions.lacking_replicas)} of them lack replicas, ${count(partitions.without_leader)} have no leader.</p>`;
+    return html`${table(NODE_COLUMNS, nodes)}
+      ${partitions ? html`<p class="hint">${count(partitions.all)} partitions: ${count(partitions.lacking_replicas)} under-replicated, ${count(partitions.without_leader)} offline.</p>` : nothing}`;
   }
 }

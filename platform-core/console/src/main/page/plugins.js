@@ -1,13 +1,22 @@
 /** Plugins: installed from a file or a Maven repository, updated, rolled back, while everything else runs. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
+import {link} from './address.js';
 import {askFor} from './dialog.js';
 import {redraw} from './draw.js';
 import {ask, get, path} from './platform.js';
+import {table} from './table.js';
 import {View, empty, state, trail} from './view.js';
 
 /** Files may be large, and repositories slow. */
 const LIMIT_MS = 600_000;
+
+const COLUMNS = [
+  {title: 'Plugin', kind: 'name', value: plugin => plugin.name, cell: plugin => html`<a href=${link('plugins', plugin.name)}>${plugin.name}</a>`},
+  {title: 'Version', value: plugin => `${plugin.version}${plugin.current ? '' : ' (beside)'}`},
+  {title: 'State', value: plugin => plugin.state, cell: plugin => state(plugin.state)},
+  {title: 'Details', kind: 'long', value: plugin => plugin.detail},
+];
 
 export class Plugins extends View {
   #plugins = null;
@@ -24,9 +33,7 @@ export class Plugins extends View {
   draw() {
     return html`<header>${trail(['Plugins'])}<button class="main" @click=${() => deliver(null, () => this.#look())}>Install a plugin</button></header>${this.trouble()}
       ${this.#plugins === null ? nothing : this.#plugins.length === 0 ? empty('No plugin is installed.')
-        : html`<div class="scroll"><table><thead><tr><th>Plugin</th><th>Version</th><th>State</th><th>What it says</th></tr></thead><tbody>${this.#plugins.map(plugin => html`<tr>
-          <td class="name"><a href="#/plugins/${encodeURIComponent(plugin.name)}">${plugin.name}</a></td><td>${plugin.version}${plugin.current ? '' : ' (beside)'}</td>
-          <td>${state(plugin.state)}</td><td class="long">${plugin.detail}</td></tr>`)}</tbody></table></div>`}`;
+        : table(COLUMNS, this.#plugins)}`;
   }
 }
 
@@ -76,7 +83,7 @@ export class Plugin extends View {
 
   #remove() {
     askFor({
-      title: `Remove ${this.#name}?`, act: 'Remove it', isRisky: true, body: () => html`<p>What runs from it stops, until it is installed again.</p>`,
+      title: `Remove ${this.#name}?`, act: 'Remove', isRisky: true, body: () => html`<p>What runs from it stops, until it is installed again.</p>`,
       action: async () => {
         await ask('DELETE', path('plugins', this.#name), undefined, LIMIT_MS);
         location.hash = '#/plugins';
@@ -90,7 +97,7 @@ export class Plugin extends View {
 function deliver(name, done) {
   let from = 'file';
   askFor({
-    title: name ? `Update ${name}` : 'Install a plugin', act: name ? 'Update it' : 'Install it',
+    title: name ? `Update ${name}` : 'Install a plugin', act: name ? 'Update' : 'Install',
     body: () => html`<div class="choice-of" role="radiogroup" aria-label="From">${[['file', 'A file'], ['maven', 'A Maven repository']].map(([kind, text]) => html`<label class="switch">
         <input type="radio" name="from" value=${kind} ?checked=${kind === from} @change=${() => {
           from = kind;

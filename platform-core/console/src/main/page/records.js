@@ -1,116 +1,137 @@
-/** Records of one topic: the newest, those from a place on, those with a key or a text; live, if one wants. */
+/** The messages of one topic: the newest or from a position on, all or those with a key or a text, live if wanted. The URL holds the search. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {repeat} from './lib/lit-html/directives/repeat.js';
-import {read, whole} from './content.js';
+import {parameter, setParameters} from './address.js';
 import {choose, chosen, problems, shortName, working, written} from './converters.js';
 import {askFor} from './dialog.js';
 import {redraw} from './draw.js';
-import {count, size, time} from './figures.js';
+import {download} from './export.js';
+import {some, time} from './figures.js';
+import {fetchMessages, parts} from './message.js';
 import {ask, get, path} from './platform.js';
+import {sortButton, sorted} from './table.js';
 import {View, empty} from './view.js';
 
 const AT_ONCE = 50;
 const MOST_LIVE = 500;
+const STARTS = {newest: 'Newest', oldest: 'Oldest', offset: 'Offset', time: 'Timestamp'};
+const COLUMNS = [
+  {title: 'Timestamp', value: record => record.time},
+  {title: 'Partition', value: record => record.partition},
+  {title: 'Offset', value: record => record.offset},
+  {title: 'Key', value: record => record.key.kind === 'none' ? null : record.key.text.slice(0, 80)},
+  {title: 'Value', value: record => record.value.kind === 'none' ? null : record.value.text.slice(0, 300)},
+];
 
 export class Records extends View {
   #topic;
   #about;
-  #query = {from: 'newest', value: '', partition: '', key: '', text: ''};
+  #query = {from: parameter('from') || 'newest', value: parameter('value'), partition: parameter('partition'), key: parameter('key'), text: parameter('text')};
+  /** What the form begins with. */
+  #initial = this.#query;
+  #hourAgo = Date.now() - 3_600_000;
   /** The last answer, without its records. */
   #place = null;
   #records = [];
-  #isLive = true;
+  #opened = new Set();
+  #isLive;
   #isBusy = false;
+  /** Counts searches, so that the answer to an earlier one is dropped. */
+  #turn = 0;
 
   /** @param {() => object|null} about the topic, as far as it is known */
   constructor(topic, about) {
     super();
     this.#topic = topic;
     this.#about = about;
+    this.#isLive = this.#query.from === 'newest' && !parameter('before') && !parameter('after');
     this.#search();
     this.watch(() => this.#follow(), 700);
   }
 
-  #ask(more) {
-    const asked = Object.entries({limit: AT_ONCE, ...this.#query, ...more}).filter(([, value]) => value !== '');
-    const at = `${path('console', 'data', 'topics', this.#topic, 'records')}?${new URLSearchParams(asked)}`;
-    const converters = chosen(this.#topic);
-    return Object.keys(converters).length ? ask('POST', at, converters) : get(at);
+  #fetch(cursor) {
+    return fetchMessages(this.#topic, {limit: AT_ONCE, ...this.#query, ...cursor});
   }
 
-  async #search(more = {}) {
+  async #search() {
+    const turn = ++this.#turn;
     this.#isBusy = true;
     redraw();
-    const query = this.#query;
     await this.attempt(async () => {
-      const {records, ...place} = await this.#ask(more);
-      // Another search may have begun meanwhile.
-      if (query === this.#query) {
-        const found = records.map(described);
-        this.#records = query.from === 'newest' ? found : found.toReversed();
-        this.#place = place;
+      const {page, records} = await this.#fetch({before: parameter('before'), after: parameter('after')});
+      if (turn === this.#turn) {
+        this.#records = this.#query.from === 'newest' ? records : records.toReversed();
+        this.#place = page;
+        this.#opened = new Set(records.map(record => record.id).filter(id => this.#opened.has(id)));
       }
     });
-    this.#isBusy = false;
+    this.#isBusy &&= turn !== this.#turn;
     redraw();
   }
 
   async #follow() {
-    const query = this.#query;
-    if (this.#isLive && query.from === 'newest' && this.#place && !this.#isBusy) {
-      const {records, ...place} = await this.#ask({from: '', after: this.#place.newer, limit: AT_ONCE});
-      if (query === this.#query && this.#isLive && !this.#isBusy) {
-        this.#records = [...records.map(described), ...this.#records].slice(0, MOST_LIVE);
-        this.#place = {...this.#place, newer: place.newer};
+    const turn = this.#turn;
+    if (this.#isLive && this.#place && !this.#isBusy) {
+      const {page, records} = await this.#fetch({after: this.#place.newer});
+      if (turn === this.#turn && this.#isLive) {
+        const all = [...records, ...this.#records];
+        this.#records = all.slice(0, MOST_LIVE);
+        const dropped = all.slice(MOST_LIVE);
+        this.#place = {...this.#place, newer: page.newer, ...dropped.length && {older: above(this.#place.older, dropped), more_older: true}};
       }
     }
   }
 
-  /** What one reads stays where it is. */
-  #opened = event => {
-    if (event.target.open && this.#isLive) {
-      this.#isLive = false;
-      redraw();
-    }
-  };
-
-  #older() {
-    this.#isLive = false;
-    this.#search({from: '', before: this.#place.older});
+  /** The list stops moving while somebody reads a message. */
+  #toggled(record, isOpen) {
+    this.#opened[isOpen ? 'add' : 'delete'](record.id);
+    this.#isLive &&= !isOpen;
+    redraw();
   }
 
-  #newer() {
-    this.#isLive = false;
-    this.#search({from: '', after: this.#place.newer});
+  /** @param {{before?: string, after?: string}} cursor none for the first page */
+  #go(cursor, isLive) {
+    this.#isLive = isLive;
+    setParameters({...this.#query, from: this.#query.from === 'newest' ? '' : this.#query.from, before: '', after: '', ...cursor}, true);
+    this.#search();
   }
 
   #submitted(event) {
     event.preventDefault();
     const form = new FormData(event.target);
     const from = form.get('from');
-    const value = from === 'time' ? String(new Date(form.get('time')).getTime() || 0) : from === 'offset' ? form.get('offset') || '0' : '';
-    this.#query = {from, value, partition: form.get('partition') ?? '', key: form.get('key').trim(), text: form.get('text').trim()};
-    this.#isLive = from === 'newest';
-    this.#search();
+    const value = from === 'time' ? String(this.#timestamp(form.get('time'))) : from === 'offset' ? form.get('offset') || '0' : '';
+    this.#query = {from, value, partition: form.get('partition') ?? '', key: form.get('key'), text: form.get('text').trim()};
+    this.#go({}, from === 'newest');
+  }
+
+  /** The field has no milliseconds, which a link may have. */
+  #timestamp(typed) {
+    const typedMs = new Date(typed).getTime() || 0;
+    const linked = Number(this.#initial.value);
+    return this.#initial.from === 'time' && Math.floor(linked / 1000) * 1000 === typedMs ? linked : typedMs;
   }
 
   draw() {
+    const initial = this.#initial;
     const partitions = this.#about()?.partitions.length ?? 1;
     const from = this.#query.from;
     const again = event => event.target.form.requestSubmit();
     return html`${this.trouble()}<form class="search" role="search" @submit=${event => this.#submitted(event)}>
-        <label>From <select name="from" @change=${again}><option value="newest">the newest</option><option value="oldest">the oldest</option>
-          <option value="offset">an offset</option><option value="time">a time</option></select></label>
-        <label ?hidden=${from !== 'offset'}>Offset <input name="offset" type="number" min="0" value="0" @change=${again}></label>
-        <label ?hidden=${from !== 'time'}>Time <input name="time" type="datetime-local" step="1" .defaultValue=${localTime()} @change=${again}></label>
-        ${partitions > 1 ? html`<label>Partition <select name="partition" @change=${again}><option value="">all</option>
-          ${Array.from({length: partitions}, (_, i) => html`<option>${i}</option>`)}</select></label>` : nothing}
-        <label>Key <input name="key" type="search" autocomplete="off" placeholder="any" @search=${again}></label>
-        <label>With the text <input name="text" type="search" autocomplete="off" placeholder="any" @search=${again}></label>
+        <label>From <select name="from" @change=${again}>${Object.entries(STARTS).map(([id, name]) => html`<option value=${id}
+          ?selected=${id === initial.from}>${name}</option>`)}</select></label>
+        <label ?hidden=${from !== 'offset'}>Offset <input name="offset" type="number" min="0" value=${initial.from === 'offset' ? initial.value : '0'} @change=${again}></label>
+        <label ?hidden=${from !== 'time'}>Timestamp <input name="time" type="datetime-local" step="1"
+          value=${localTime(initial.from === 'time' ? Number(initial.value) : this.#hourAgo)} @change=${again}></label>
+        ${partitions > 1 ? html`<label>Partition <select name="partition" @change=${again}><option value="">All</option>
+          ${Array.from({length: partitions}, (_, i) => html`<option ?selected=${String(i) === initial.partition}>${i}</option>`)}</select></label>` : nothing}
+        <label>Key is <input name="key" type="search" autocomplete="off" placeholder="any" value=${initial.key} @search=${again}></label>
+        <label>Contains <input name="text" type="search" autocomplete="off" placeholder="any text" value=${initial.text} @search=${again}></label>
         <button>Search</button>
+        <button type="button" ?disabled=${!this.#records.length} @click=${() => download(this.#topic, this.#query, this.#records)}>Download</button>
         ${this.#converter()}
-        <label class="switch" ?hidden=${from !== 'newest'}><input type="checkbox" .checked=${this.#isLive} @change=${event => this.#setLive(event.target.checked)}> live</label>
+        <label class="switch" ?hidden=${from !== 'newest'}><input type="checkbox" .checked=${this.#isLive} @change=${event => this.#setLive(event.target.checked)}> Live</label>
       </form>
       ${this.#place === null ? nothing : this.#list()}`;
   }
@@ -127,29 +148,37 @@ export class Records extends View {
   #setLive(isLive) {
     this.#isLive = isLive;
     if (isLive) {
-      this.#search();
+      this.#go({}, true);
     }
   }
 
   #list() {
-    const {more_older: hasOlder, more_newer: hasNewer, searched} = this.#place;
+    const {more_older: hasOlder, more_newer: hasNewer, older, newer, searched} = this.#place;
     const isSought = this.#query.key || this.#query.text;
-    return html`${problems(this.#place.converters, this.#records)}<div class="records" aria-busy=${this.#isBusy}>
-        ${this.#records.length ? html`<div class="record head" aria-hidden="true"><span>Time</span><span>Place</span><span>Key</span><span>Value</span></div>` : nothing}
-        ${repeat(this.#records, record => record.id, record => row(record, this.#opened))}</div>
-      ${this.#records.length ? nothing : empty(isSought ? `None of the ${count(searched)} records that were looked through.` : 'No records here.')}
-      <p class="buttons">${hasNewer && !this.#isLive ? html`<button ?disabled=${this.#isBusy} @click=${() => this.#newer()}>Newer</button>` : nothing}
-        ${hasOlder ? html`<button ?disabled=${this.#isBusy} @click=${() => this.#older()}>${isSought && !this.#records.length ? 'Look further back' : 'Older'}</button>` : nothing}</p>`;
+    const hasMore = this.#query.from === 'newest' ? hasOlder : hasNewer;
+    return html`${problems(this.#place.converters, this.#records)}${this.#records.length ? html`<div class="records" aria-busy=${this.#isBusy}>
+        <div class="record head" role="group" aria-label="Sort this page by">${COLUMNS.map(column => sortButton(column))}</div>
+        ${repeat(sorted(COLUMNS, this.#records), record => record.id, record => this.#row(record))}</div>`
+      : empty(isSought ? `No match in the ${some(searched, 'message')} searched.${hasMore ? ' There are more to search.' : ''}` : 'No messages.')}
+      <p class="buttons">${hasNewer && !this.#isLive ? html`<button ?disabled=${this.#isBusy} @click=${() => this.#go({after: newer}, false)}>Newer</button>` : nothing}
+        ${hasOlder ? html`<button ?disabled=${this.#isBusy} @click=${() => this.#go({before: older}, false)}>Older</button>` : nothing}</p>`;
+  }
+
+  #row(record) {
+    return html`<details class="record" @toggle=${event => this.#toggled(record, event.target.open)}><summary>
+        <time>${time(record.time)}</time><span class="partition">${record.partition}</span><span class="offset">${record.offset}</span>
+        <span class="key ${record.key.kind}">${record.key.text.slice(0, 80)}</span><span class="value ${record.value.kind}">${record.value.text.slice(0, 300)}</span></summary>
+      ${this.#opened.has(record.id) ? parts(record, true) : nothing}</details>`;
   }
 
   send() {
     const by = working(this.#place?.converters, this.#records);
     askFor({
-      title: `Send a record to ${this.#topic}`, act: 'Send it',
+      title: `Produce a message to ${this.#topic}`, act: 'Produce',
       body: () => html`<label>Key <input name="key" autocomplete="off" placeholder="none"></label>
         <label>Value <textarea name="value" rows="6" autofocus spellcheck="false"></textarea></label>
-        ${by.value ? html`<p class="hint">As JSON. ${shortName(by.value.name)} writes it with the schema of the newest record.</p>` : nothing}
-        <label class="switch"><input type="checkbox" name="none"> no value: whoever keeps the newest of each key forgets this one</label>
+        ${by.value ? html`<p class="hint">As JSON. ${shortName(by.value.name)} writes it with the schema of the newest message.</p>` : nothing}
+        <label class="switch"><input type="checkbox" name="none"> Tombstone (null value)</label>
         <label>Headers, one a line <textarea name="headers" rows="2" spellcheck="false" placeholder="name: value"></textarea></label>`,
       action: async form => {
         const headers = form.get('headers').split('\n').filter(line => line.trim()).map(line => {
@@ -157,44 +186,34 @@ export class Records extends View {
           return {name: name.trim(), value: btoa(String.fromCharCode(...new TextEncoder().encode(value.join(':').trim())))};
         });
         const about = this.#about() ?? await get(path('console', 'data', 'topics', this.#topic));
-        // A form's line ends are those of the mail of old.
+        // Forms submit line breaks as CRLF.
         const value = form.get('value').replaceAll('\r\n', '\n');
         const key = form.get('key') ? await written(this.#topic, 'key', form.get('key'), by) : null;
         const content = form.get('none') ? null : await written(this.#topic, 'value', value, by);
         const sent = await ask('POST', path('v3', 'clusters', about.cluster, 'topics', this.#topic, 'records'),
           {...key && {key: key.data}, ...content && {value: content.data}, headers: [...headers, ...key?.headers ?? [], ...content?.headers ?? []]});
+        // That route reports a record's failure in the body.
+        if (sent.error_code !== 200) {
+          throw new Error(sent.message);
+        }
         if (!this.#isLive) {
           this.#search();
         }
-        return `It is in partition ${sent.partition_id} at offset ${sent.offset}.`;
+        return `Sent to partition ${sent.partition_id} at offset ${sent.offset}.`;
       },
     });
   }
 }
 
-function localTime() {
-  const now = new Date();
-  return new Date(now.getTime() - now.getTimezoneOffset() * 60_000 - 3_600_000).toISOString().slice(0, 19);
+/** Moves a cursor up past these records, so that Older shows them again. */
+function above(cursor, records) {
+  const offsets = new Map(cursor.split(',').map(entry => entry.split(':').map(Number)));
+  records.forEach(({partition, offset}) => offsets.set(partition, Math.max(offsets.get(partition) ?? 0, offset + 1)));
+  return [...offsets].map(entry => entry.join(':')).join();
 }
 
-function described(record) {
-  return {...record, id: `${record.partition}:${record.offset}`, key: read(record.key, record.key_size), value: read(record.value, record.value_size)};
-}
-
-/** With the size that it has in the topic. */
-function kindOf(record, part) {
-  const isConverted = record[`${part}_problem`] === '';
-  return record[part].kind === 'none' ? 'none' : `${record[part].kind}${isConverted ? ' by its converter' : ''}, ${size(record[isConverted ? `${part}_bytes` : `${part}_size`])}`;
-}
-
-function row(record, opened) {
-  return html`<details class="record" @toggle=${opened}><summary>
-      <time>${time(record.time)}</time><span class="place">${record.partition}<i>@</i>${record.offset}</span>
-      <span class="key ${record.key.kind}">${record.key.text.slice(0, 80)}</span><span class="value ${record.value.kind}">${record.value.text.slice(0, 300)}</span></summary>
-    <div class="parts">
-      <section><h2>Value <small>${kindOf(record, 'value')}</small></h2>${whole(record.value)}</section>
-      ${record.key.kind === 'none' ? nothing : html`<section><h2>Key <small>${kindOf(record, 'key')}</small></h2>${whole(record.key)}</section>`}
-      ${record.headers.length ? html`<section><h2>Headers</h2><dl>${record.headers.map(header => html`<dt>${header.name}</dt>
-        <dd>${read(header.value, header.value === null ? 0 : atob(header.value).length).text}</dd>`)}</dl></section>` : nothing}
-    </div></details>`;
+/** As a datetime-local field takes it. */
+function localTime(ms) {
+  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
+  return Number.isNaN(local.getTime()) ? '' : local.toISOString().slice(0, 19);
 }

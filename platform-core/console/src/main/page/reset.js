@@ -7,7 +7,7 @@ import {some} from './figures.js';
 import {ask, path} from './platform.js';
 
 const UNITS = {minutes: 60_000, hours: 3_600_000, days: 86_400_000};
-const PLACES = {earliest: 'the first record', latest: 'what comes next', ago: 'some time ago', time: 'a time', offset: 'an offset'};
+const PLACES = {earliest: 'Earliest', latest: 'Latest', ago: 'Some time ago', time: 'Timestamp', offset: 'Offset'};
 
 /**
  * @param {{members: object[], partitions: object[]}} group
@@ -46,13 +46,13 @@ export function reset(id, group, then) {
   };
   const number = (name, event) => look({[name]: Math.max(0, Math.floor(Number(event.target.value) || 0))});
   askFor({
-    title: `Reset ${id}`, act: 'Reset it', isRisky: true,
-    body: () => html`${group.members.length ? html`<p class="trouble">${some(group.members.length, 'member')} of it read now. Stop them first.</p>` : nothing}
+    title: `Reset the offsets of ${id}`, act: 'Reset', isRisky: true,
+    body: () => html`${group.members?.length ? html`<p class="trouble">The group has ${some(group.members.length, 'active member')}. Stop its consumers first.</p>` : nothing}
       ${topics.length > 1 ? html`<fieldset class="several"><legend>Topics</legend>${topics.map(topic => html`<label class="switch"><input type="checkbox"
         .checked=${asked.topics.has(topic)} @change=${event => choose(topic, event.target.checked)}> ${topic}</label>`)}</fieldset>` : nothing}
-      <label>Go on from <select name="to" autofocus @change=${event => look({to: event.target.value})}>${Object.entries(PLACES).map(([to, name]) => html`<option value=${to}>${name}</option>`)}</select></label>
+      <label>Reset to <select name="to" autofocus @change=${event => look({to: event.target.value})}>${Object.entries(PLACES).map(([to, name]) => html`<option value=${to}>${name}</option>`)}</select></label>
       ${asked.to === 'offset' ? html`<label>Offset <input type="number" min="0" .value=${String(asked.offset)} @change=${event => number('offset', event)}></label>` : nothing}
-      ${asked.to === 'time' ? html`<label>Time <input type="datetime-local" step="1" required @change=${event => look({time: event.target.value})}></label>` : nothing}
+      ${asked.to === 'time' ? html`<label>Timestamp <input type="datetime-local" step="1" required @change=${event => look({time: event.target.value})}></label>` : nothing}
       ${asked.to === 'ago' ? html`<div class="pair"><label>How long ago <input type="number" min="1" .value=${String(asked.ago)} @change=${event => number('ago', event)}></label>
         <label>in <select @change=${event => look({unit: event.target.value})}>${Object.keys(UNITS).map(unit => html`<option ?selected=${unit === asked.unit}>${unit}</option>`)}</select></label></div>` : nothing}
       ${problem ? html`<p class="trouble" role="alert">${problem}</p>` : changes === null ? nothing : preview(changes, topics.length > 1)}`,
@@ -62,7 +62,7 @@ export function reset(id, group, then) {
       }
       await send(false);
       await then();
-      return `Group ${id} goes on from there.`;
+      return `Offsets of ${id} reset.`;
     },
   });
   look({});
@@ -70,6 +70,6 @@ export function reset(id, group, then) {
 
 function preview(changes, hasTopics) {
   return html`<div class="scroll short" tabindex="0" role="region" aria-label="What changes"><table><thead><tr>${hasTopics ? html`<th>Topic</th>` : nothing}<th class="number">Partition</th>
-    <th class="number">is at</th><th class="number">goes to</th></tr></thead><tbody>${changes.map(one => html`<tr>${hasTopics ? html`<td>${one.topic}</td>` : nothing}
+    <th class="number">Current offset</th><th class="number">New offset</th></tr></thead><tbody>${changes.map(one => html`<tr>${hasTopics ? html`<td>${one.topic}</td>` : nothing}
     <td class="number">${one.partition}</td><td class="number">${one.from ?? '–'}</td><td class="number">${one.to}</td></tr>`)}</tbody></table></div>`;
 }

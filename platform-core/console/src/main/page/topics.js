@@ -1,169 +1,170 @@
-/** All topics, and one with its partitions, readers and settings. */
+/** All topics, and one with its messages, partitions, consumers and settings. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
-import {askFor, say} from './dialog.js';
+import {link, parameter, setParameters} from './address.js';
+import {askFor} from './dialog.js';
 import {redraw} from './draw.js';
-import {Rates, count, rate, size} from './figures.js';
+import {Rates, count, rate, size, some} from './figures.js';
 import {isInternal} from './graph.js';
 import {ask, get, path} from './platform.js';
 import {Records} from './records.js';
-import {View, empty, tabs, trail} from './view.js';
+import {TopicSettings} from './settings.js';
+import {NATURAL, filterField, matches, noMatch, table} from './table.js';
+import {View, empty, state, tabs, trail} from './view.js';
 
-/** orders-2 before orders-10. */
-const ORDER = new Intl.Collator('en', {numeric: true});
+const TOPIC_COLUMNS = [
+  {title: 'Topic', kind: 'name', value: topic => topic.name, cell: topic => html`<a href=${link('topics', topic.name)}>${topic.name}</a> ${health(topic)}`},
+  {title: 'Rate', kind: 'number', hint: 'Messages produced per second', value: topic => topic.rate, cell: topic => rate(topic.rate)},
+  {title: 'Messages', kind: 'number', hint: 'End offsets less start offsets, which counts transaction markers and compacted messages, too',
+    value: topic => topic.kept, cell: topic => count(topic.kept)},
+  {title: 'Size', kind: 'number', hint: 'Of all replicas. Requires the Describe ACL on the cluster', value: topic => topic.bytes, cell: topic => size(topic.bytes)},
+  {title: 'Partitions', kind: 'number', value: topic => topic.partitions || null},
+  {title: 'Replicas', kind: 'number', value: topic => topic.replicas || null},
+];
+const PARTITION_COLUMNS = [
+  {title: 'Partition', kind: 'number', value: one => one.partition},
+  {title: 'Start offset', kind: 'number', value: one => one.begin < 0 ? null : one.begin},
+  {title: 'End offset', kind: 'number', value: one => one.end < 0 ? null : one.end},
+  {title: 'Leader', kind: 'number', value: one => one.leader, cell: one => one.leader < 0 ? html`<span class="state bad">none</span>` : one.leader},
+  {title: 'Replicas', value: one => one.replicas.join(', ')},
+  {title: 'In-sync replicas', value: one => one.in_sync.join(', ')},
+];
+const TABS = {messages: 'Messages', partitions: 'Partitions', consumers: 'Consumers', settings: 'Settings'};
+/** In links that earlier versions made. */
+const FORMER_TABS = new Map([['records', 'messages'], ['readers', 'consumers']]);
+
+function health(topic) {
+  return topic.partitions === 0 ? html`<span class="state bad">unavailable</span>` : topic.leaderless ? html`<span class="state bad">${topic.leaderless} offline</span>`
+    : topic.lacking ? html`<span class="state calm">${topic.lacking} under-replicated</span>` : nothing;
+}
 
 export class Topics extends View {
   #rates = new Rates();
   #topics = null;
-  #wanted = '';
-  #hasInternal = false;
 
   constructor() {
     super();
     this.watch(async () => {
       const {topics} = await get('console/data/topics');
-      this.#topics = topics.map(topic => ({...topic, rate: this.#rates.of(topic.name, topic.in)})).sort((a, b) => ORDER.compare(a.name, b.name));
+      this.#topics = topics.map(topic => ({...topic, rate: this.#rates.of(topic.name, topic.in)})).sort((a, b) => NATURAL.compare(a.name, b.name));
     });
   }
 
   draw() {
-    const shown = (this.#topics ?? []).filter(topic => (this.#hasInternal || !isInternal(topic)) && topic.name.toLowerCase().includes(this.#wanted.toLowerCase()));
-    return html`<header>${trail(['Topics'])}
-      <input type="search" class="find" placeholder="Find" aria-label="Find a topic" @input=${event => {
-        this.#wanted = event.target.value;
+    const hasInternal = parameter('internal') === 'true';
+    const shown = (this.#topics ?? []).filter(topic => (hasInternal || !isInternal(topic)) && matches(topic.name));
+    return html`<header>${trail(['Topics'])}${filterField('Search topics')}
+      <label class="switch"><input type="checkbox" .checked=${hasInternal} @change=${event => {
+        setParameters({internal: event.target.checked ? 'true' : ''});
         redraw();
-      }}>
-      <label class="switch"><input type="checkbox" @change=${event => {
-        this.#hasInternal = event.target.checked;
-        redraw();
-      }}> internal ones</label>
-      <button class="main" @click=${create}>New topic</button></header>
+      }}> Show internal topics</label>
+      <button class="main" @click=${create}>Create topic</button></header>
       ${this.trouble()}
-      ${this.#topics === null ? nothing : shown.length === 0 ? empty(this.#wanted ? `No topic has “${this.#wanted}” in its name.` : 'There are no topics yet.')
-        : html`<div class="scroll"><table><thead><tr><th>Topic</th><th class="number">Records in</th><th class="number" title="Offsets from the first to the next one; ends of transactions have some, too">Kept</th><th class="number">Size</th>
-          <th class="number">Partitions</th><th class="number">Replicas</th></tr></thead>
-          <tbody>${shown.map(row)}</tbody></table></div>`}`;
+      ${this.#topics === null ? nothing : shown.length ? table(TOPIC_COLUMNS, shown) : empty(parameter('find') ? noMatch('topic') : 'There are no topics yet.')}`;
   }
-}
-
-function row(topic) {
-  return html`<tr><td class="name"><a href="#/topics/${encodeURIComponent(topic.name)}">${topic.name}</a>
-      ${topic.leaderless ? html`<span class="state bad">${topic.leaderless} without leader</span>` : topic.lacking ? html`<span class="state calm">${topic.lacking} lacking replicas</span>` : nothing}</td>
-    <td class="number">${rate(topic.rate)}</td><td class="number">${count(topic.kept)}</td><td class="number">${size(topic.bytes)}</td>
-    <td class="number">${topic.partitions}</td><td class="number">${topic.replicas}</td></tr>`;
 }
 
 function create() {
   askFor({
-    title: 'New topic', act: 'Make it',
+    title: 'Create topic', act: 'Create',
     body: () => html`<label>Name <input name="name" required maxlength="249" pattern="[a-zA-Z0-9._\\-]+" title="letters, digits, dots, _ and -" autocomplete="off" autofocus></label>
-      <label>Partitions <input name="partitions" type="number" min="1" max="10000" placeholder="as the node has it"></label>
-      <label>Old records are <select name="policy"><option value="">deleted after the node’s time</option>
-        <option value="compact">replaced by newer ones with their key (compact)</option><option value="keep">kept for ever</option></select></label>`,
+      <label>Partitions <input name="partitions" type="number" min="1" max="10000" placeholder="default"></label>
+      <label>Replication factor <input name="replicas" type="number" min="1" max="32767" placeholder="default"></label>
+      <label>Cleanup <select name="policy"><option value="">Delete after the default retention time</option>
+        <option value="compact">Compact: keep the latest message of each key</option><option value="keep">Keep forever</option></select></label>`,
     action: async form => {
       const config = {compact: {'cleanup.policy': 'compact'}, keep: {'retention.ms': '-1', 'retention.bytes': '-1'}}[form.get('policy')] ?? {};
-      const partitions = form.get('partitions') ? Number(form.get('partitions')) : null;
-      await ask('POST', 'console/data/topics', {name: form.get('name'), partitions, config});
-      location.hash = `#/topics/${encodeURIComponent(form.get('name'))}`;
-      return `Topic ${form.get('name')} is there.`;
+      const number = name => form.get(name) ? Number(form.get(name)) : null;
+      await ask('POST', 'console/data/topics', {name: form.get('name'), partitions: number('partitions'), replicas: number('replicas'), config});
+      location.hash = link('topics', form.get('name'));
+      return `Topic ${form.get('name')} created.`;
     },
   });
 }
 
 export class Topic extends View {
   #name;
+  #at;
   #part;
-  #records;
+  /** Of a tab that has a view of its own. */
+  #view = null;
   #topic = null;
-  #settings = null;
   #groups = null;
 
-  constructor(name, part = 'records') {
+  constructor(name, part = 'messages') {
     super();
     this.#name = name;
-    this.#part = part;
-    const at = path('console', 'data', 'topics', name);
+    this.#at = path('console', 'data', 'topics', name);
+    this.#part = FORMER_TABS.get(part) ?? part;
     this.watch(async () => {
-      this.#topic = await get(at);
-      this.#groups = part === 'readers' ? (await get('console/data/groups')).groups.filter(group => name in group.topics) : null;
+      this.#topic = await get(this.#at);
+      if (this.#part === 'consumers') {
+        this.#groups = (await get('console/data/groups')).groups.filter(group => Object.hasOwn(group.topics, name));
+      }
     });
-    if (part === 'settings') {
-      this.attempt(() => this.#look());
-    }
-    if (part === 'records') {
-      this.#records = new Records(name, () => this.#topic);
-    }
-  }
-
-  async #look() {
-    const {settings} = await get(path('console', 'data', 'topics', this.#name, 'config'));
-    // What somebody has set is looked for more often than what is as everywhere.
-    this.#settings = settings.sort((a, b) => b.changed - a.changed);
+    this.#view = this.#part === 'messages' ? new Records(name, () => this.#topic) : this.#part === 'settings' ? new TopicSettings(name) : null;
   }
 
   close() {
     super.close();
-    this.#records?.close();
+    this.#view?.close();
   }
 
   draw() {
-    const at = `#/topics/${encodeURIComponent(this.#name)}`;
+    const isUsers = this.#topic !== null && !this.#topic.internal;
     return html`<header>${trail(['Topics', '#/topics'], [this.#name])}
-        <button @click=${() => this.#records?.send() ?? (location.hash = at)} ?hidden=${this.#part !== 'records'}>Send a record</button>
-        <button class="risky" @click=${() => this.#delete()}>Delete</button></header>
-      ${tabs(at, this.#part, {records: 'Records', partitions: 'Partitions', readers: 'Readers', settings: 'Settings'})}
-      ${this.trouble()}
-      ${{records: () => this.#records.draw(), partitions: () => this.#partitions(), readers: () => this.#readers(), settings: () => this.#config()}[this.#part]?.() ?? nothing}`;
+        ${this.#part === 'messages' ? html`<button @click=${() => this.#view.send()}>Produce message</button>` : nothing}
+        ${this.#part === 'partitions' && isUsers ? html`<button @click=${() => this.#addPartitions()}>Add partitions</button>` : nothing}
+        ${this.#topic?.internal ? html`<span class="state">internal</span>` : html`<button class="risky" ?disabled=${!isUsers} @click=${() => this.#delete()}>Delete</button>`}</header>
+      ${tabs(link('topics', this.#name), this.#part, TABS)}
+      ${this.#view && !this.problem ? nothing : this.trouble()}${this.#content()}`;
   }
 
-  #partitions() {
-    return this.#topic && html`<div class="scroll"><table><thead><tr><th class="number">Partition</th><th class="number">First offset</th><th class="number">Next offset</th>
-      <th class="number">Leader</th><th>Replicas</th><th>In sync</th></tr></thead><tbody>${this.#topic.partitions.map(one => html`<tr><td class="number">${one.partition}</td>
-      <td class="number">${one.begin < 0 ? '–' : one.begin}</td><td class="number">${one.end < 0 ? '–' : one.end}</td>
-      <td class="number">${one.leader < 0 ? html`<span class="state bad">none</span>` : one.leader}</td><td>${one.replicas.join(', ')}</td>
-      <td>${one.in_sync.join(', ')}</td></tr>`)}</tbody></table></div>`;
+  #content() {
+    switch (this.#part) {
+      case 'partitions': return this.#topic && table(PARTITION_COLUMNS, this.#topic.partitions);
+      case 'consumers': return this.#groups && this.#consumers();
+      // Both would say that there is no such topic.
+      default: return this.problem && this.#topic === null ? nothing : this.#view?.draw();
+    }
   }
 
-  #readers() {
-    return this.#groups === null ? nothing : this.#groups.length === 0 ? empty('No group has read this topic.')
-      : html`<div class="scroll"><table><thead><tr><th>Group</th><th class="number">Behind</th><th class="number">Members</th></tr></thead>
-        <tbody>${this.#groups.map(group => html`<tr><td class="name"><a href="#/groups/${encodeURIComponent(group.id)}">${group.id}</a></td>
-        <td class="number">${count(group.topics[this.#name])}</td><td class="number">${group.members}</td></tr>`)}</tbody></table></div>`;
+  #consumers() {
+    return this.#groups.length === 0 ? empty('No consumer group reads this topic.') : table([
+      {title: 'Group', kind: 'name', value: group => group.id, cell: group => html`<a href=${link('groups', group.id)}>${group.id}</a>`},
+      {title: 'State', value: group => group.state, cell: group => state(group.state)},
+      {title: 'Members', kind: 'number', value: group => group.members},
+      {title: 'Lag', kind: 'number', value: group => group.topics[this.#name], cell: group => count(group.topics[this.#name])},
+    ], this.#groups);
   }
 
-  #config() {
-    return this.#settings && html`<div class="settings">${this.#settings.map(one => html`<div class="setting ${one.changed ? 'changed' : ''}">
-      <code>${one.name}</code><span>${one.value === '' ? '(empty)' : one.value}</span>
-      ${one.fixed ? nothing : html`<button class="small" @click=${() => this.#change(one)} aria-label="Change ${one.name}">Change</button>`}
-      ${one.documentation ? html`<p class="hint">${one.documentation.replace(/<[^>]+>/g, '')}</p>` : nothing}</div>`)}</div>`;
-  }
-
-  #change(setting) {
-    const at = path('console', 'data', 'topics', this.#name, 'config');
+  #addPartitions() {
+    const now = this.#topic.partitions.length;
     askFor({
-      title: `Change ${setting.name}`, act: 'Change it',
-      body: () => html`<label>Value <input name="value" value=${setting.value ?? ''} autocomplete="off" autofocus></label>
-        <label class="switch"><input type="checkbox" name="default"> what the node has, instead</label>`,
+      title: `Add partitions to ${this.#name}`, act: 'Add',
+      body: () => html`<p>The topic has ${some(now, 'partition')}. Partitions cannot be removed.</p>
+        <label>New total <input name="total" type="number" required min=${now + 1} max=${Math.max(10_000, now + 1)} value=${now + 1} autofocus></label>
+        <p class="hint">Existing messages stay where they are. New messages of a key may go to another partition than its earlier ones, and be consumed before them.</p>`,
       action: async form => {
-        await ask('PUT', at, {[setting.name]: form.get('default') ? null : form.get('value')});
-        await this.#look();
-        return `${setting.name} is changed.`;
+        const total = Number(form.get('total'));
+        await ask('POST', `${this.#at}/partitions`, {total});
+        return `Topic ${this.#name} has ${total} partitions now.`;
       },
     });
   }
 
   #delete() {
     askFor({
-      title: `Delete ${this.#name}?`, act: 'Delete it', isRisky: true,
-      body: () => html`<p>Its records are gone then, for all who read them.</p>
-        <label>Its name, to be sure <input name="sure" autocomplete="off" autofocus></label>`,
+      title: `Delete ${this.#name}?`, act: 'Delete', isRisky: true,
+      body: () => html`<p>All its messages are deleted. This cannot be undone.</p>
+        <label>Type the topic’s name to confirm <input name="sure" autocomplete="off" autofocus></label>`,
       action: async form => {
         if (form.get('sure') !== this.#name) {
           throw new Error(`That is not ${this.#name}.`);
         }
-        await ask('DELETE', path('console', 'data', 'topics', this.#name));
+        await ask('DELETE', this.#at);
         location.hash = '#/topics';
-        say(`Topic ${this.#name} is deleted.`);
+        return `Topic ${this.#name} deleted.`;
       },
     });
   }

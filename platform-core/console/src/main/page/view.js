@@ -8,14 +8,14 @@ export class View {
   #isOpen = true;
   #timers = new Set();
   #hasAnswer = false;
-  /** Why the last look gave nothing new; empty if it did. */
-  problem = '';
+  /** The last error of each watch, and of the last other action. One that succeeds does not hide that another fails. */
+  #errors = new Map();
 
   /** @param {() => Promise<void>} look is called at once, and then so many milliseconds after it has ended */
   watch(look, every = 2000) {
     const again = async () => {
       if (!document.hidden) {
-        await this.attempt(look);
+        await this.attempt(look, look);
       }
       if (this.#isOpen) {
         const timer = setTimeout(() => {
@@ -29,20 +29,29 @@ export class View {
   }
 
   /** @returns whether it went well; else the view says why it did not */
-  async attempt(action) {
+  async attempt(action, source = this) {
     try {
       await action();
       this.#hasAnswer = true;
-      this.problem = '';
+      this.#errors.delete(source);
       return true;
     } catch (refused) {
-      this.problem = refused.message;
+      this.#errors.set(source, refused);
       return false;
     } finally {
       if (this.#isOpen) {
         redraw();
       }
     }
+  }
+
+  /** Why the view has nothing new; empty if it has. */
+  get problem() {
+    return this.#error?.message ?? '';
+  }
+
+  get #error() {
+    return [...this.#errors.values()].at(-1);
   }
 
   get isOpen() {
@@ -56,13 +65,19 @@ export class View {
 
   /** What stands in the place of content, or above it. While the platform is away the page says so at its top. */
   trouble() {
-    return awaySince ? nothing : this.problem ? html`<p class="trouble" role="alert">${this.problem}</p>` : this.#hasAnswer ? nothing : html`<p class="hint">One moment…</p>`;
+    if (awaySince) {
+      return nothing;
+    }
+    if (this.#error?.status === 403) {
+      return notice(html`You do not have permission for this. <small>${this.problem}</small>`);
+    }
+    return this.problem ? html`<p class="trouble" role="alert">${this.problem}</p>` : this.#hasAnswer ? nothing : html`<p class="hint">One moment…</p>`;
   }
 }
 
 /** @param parts pairs of name and address; the last one is where one is */
 export function trail(...parts) {
-  return html`<nav class="trail" aria-label="Place">${parts.slice(0, -1).map(([name, at]) => html`<a href=${at}>${name}</a><span aria-hidden="true">/</span>`)}</nav>
+  return html`<nav class="trail" aria-label="Breadcrumb">${parts.slice(0, -1).map(([name, at]) => html`<a href=${at}>${name}</a><span aria-hidden="true">/</span>`)}</nav>
     <h1 tabindex="-1">${parts.at(-1)[0]}</h1>`;
 }
 
@@ -74,8 +89,11 @@ export function tabs(base, chosen, names) {
 
 export function state(name) {
   const kind = /^(RUNNING|ACTIVE|OK|STABLE)$/i.test(name) ? 'good' : /FAIL|DOWN|DEAD|DEGRADED/i.test(name) ? 'bad' : 'calm';
-  return html`<span class="state ${kind}">${String(name ?? '').toLowerCase()}</span>`;
+  return name ? html`<span class="state ${kind}">${String(name).toLowerCase()}</span>` : nothing;
 }
+
+/** Says that something is unavailable, which is no failure. */
+export const notice = text => html`<p class="notice" role="status">${text}</p>`;
 
 /** Says that there is nothing, and what would change it. */
 export function empty(text, more = nothing) {

@@ -1,5 +1,7 @@
 package io.millrace.itest;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -77,9 +79,54 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         browser.ask("Runtime.enable", Map.of());
         browser.ask("Log.enable", Map.of());
         browser.ask("Page.enable", Map.of());
-        browser.ask("Page.navigate", Map.of("url", url));
-        browser.await("document.querySelector('h1') !== null");
+        try {
+            browser.load(url);
+        } catch (AssertionError failed) {
+            browser.close();
+            throw failed;
+        }
         return browser;
+    }
+
+    /** Loads a page from nothing, as a link from elsewhere does. */
+    void load(String url) {
+        ask("Page.navigate", Map.of("url", "about:blank"));
+        await("location.href === 'about:blank'");
+        ask("Page.navigate", Map.of("url", url));
+        await("document.querySelector('h1') !== null");
+    }
+
+    /** Clicks and returns the file that the browser then saves under this name. */
+    Path download(String button, Path directory, String name) throws IOException {
+        Path file = directory.resolve(name);
+        Files.deleteIfExists(file);
+        ask("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+        click(button);
+        await("the download of " + name, () -> Files.exists(file) && !Files.exists(directory.resolve(name + ".crdownload")));
+        return file;
+    }
+
+    /** Presses a button that copies something, and returns what is then in the clipboard. */
+    String copy(String button) {
+        ask("Browser.grantPermissions", Map.of("permissions", List.of("clipboardReadWrite", "clipboardSanitizedWrite")));
+        ask("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+        value("navigator.clipboard.writeText('')");
+        press(button);
+        await("navigator.clipboard.readText().then(text => text !== '')");
+        return value("navigator.clipboard.readText()").asText();
+    }
+
+    /** Waits until the elements that the selector finds have exactly these texts. */
+    void awaitTexts(String selector, String... texts) {
+        await("JSON.stringify([...document.querySelectorAll(" + quoted(selector) + ")].map(one => one.innerText.trim())) === JSON.stringify("
+                + JSON.valueToTree(texts) + ")");
+    }
+
+    /** Toggles the checkbox with exactly this label. */
+    void toggle(String label) {
+        String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('label')].find(one => one.innerText.trim() === " + quoted(label) + ")";
+        await("Boolean(" + found + ")");
+        value(found + ".click()");
     }
 
     private static String text(Path file) {
@@ -185,21 +232,28 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         return JSON.valueToTree(text).toString();
     }
 
-    /** Clicks the button or link whose first line says so, in a dialog if one is open. */
+    /** Clicks the button or link whose first line or accessible name says so, in a dialog if one is open. */
     void click(String text) {
+        awaitFrame();
         value(button(text) + ".click()");
     }
 
     /** As {@link #click}, by the keyboard. */
     void press(String text) {
+        awaitFrame();
         value(button(text) + ".focus()");
         ask("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13, "text", "\r"));
         ask("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13));
     }
 
+    /** The page draws once a frame, so a dialog that the last click opened is there after this. */
+    private void awaitFrame() {
+        value("new Promise(drawn => requestAnimationFrame(() => drawn(true)))");
+    }
+
     private String button(String text) {
         String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('button, a, summary')]"
-                + ".find(one => !one.disabled && one.checkVisibility() && one.innerText.trim().split('\\n')[0] === " + quoted(text) + ")";
+                + ".find(one => !one.disabled && one.checkVisibility() && [one.innerText.trim().split('\\n')[0], one.ariaLabel].includes(" + quoted(text) + "))";
         await(found + " !== undefined");
         return found;
     }
@@ -218,6 +272,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** Types into the field whose label begins so, as a keyboard does. */
     void type(String label, String text) {
+        awaitFrame();
         String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('label')]"
                 + ".find(one => one.checkVisibility() && one.innerText.trim().startsWith(" + quoted(label) + "))?.control";
         await("Boolean(" + found + ")");
@@ -251,6 +306,16 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     void picture(Path file) throws IOException {
         Files.write(file, Base64.getDecoder().decode(ask("Page.captureScreenshot", Map.of("format", "png")).path("data").asText()));
+    }
+
+    /** Checks that everything on the page has an accessible name. With {@code -Dconsole.screenshots=DIRECTORY} it also saves a screenshot there. */
+    void inspect(String name) throws IOException {
+        awaitFrame();
+        assertThat(nameless()).as(name).isEmpty();
+        String directory = System.getProperty("console.screenshots");
+        if (directory != null) {
+            picture(Path.of(directory, name + ".png"));
+        }
     }
 
     @Override

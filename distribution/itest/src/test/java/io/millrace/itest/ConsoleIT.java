@@ -35,11 +35,11 @@ class ConsoleIT {
             browser.click("sample");
             browser.click("Update");
             browser.file(PluginFile.sample("2.0.0").writeTo(folder.resolve("sample-2.0.0.jar")));
-            browser.click("Update it");
+            browser.click("Update");
             browser.awaitText("Go back to 1.0.0");
 
             browser.click("Connectors");
-            browser.click("New connector");
+            browser.click("Create connector");
             browser.click("File Stream Source");
             browser.type("Name", "lines");
             browser.type("topic", "lines");
@@ -47,11 +47,11 @@ class ConsoleIT {
             browser.type("batch.size", "many");
             browser.awaitText("Not a number of type INT");
             browser.type("batch.size", "100");
-            browser.click("Make it");
+            browser.click("Create");
             browser.awaitText("writes lines");
 
             browser.click("Flow");
-            browser.awaitText(" kept");
+            browser.awaitText(" messages");
             Files.writeString(lines, "more\n".repeat(50), StandardOpenOption.APPEND);
             browser.await("[...document.querySelectorAll('.figures text')].some(one => parseFloat(one.textContent) > 0)");
 
@@ -63,23 +63,26 @@ class ConsoleIT {
             try (GroupReader reader = new GroupReader(millrace.bootstrap(), "readers", "lines")) {
                 millrace.await("the group to read all", Duration.ofSeconds(20), () -> reader.values().size() == 3 && !reader.committed().isEmpty());
             }
-            browser.click("Groups");
+            OtherGroup.join(millrace.kafkaPort(), "workers", "connect");
+            browser.click("Consumers");
+            browser.awaitTexts("tbody td:nth-child(2)", "consumer", "connect");
             browser.click("readers");
             browser.click("Reset offsets");
             browser.await("document.querySelector('dialog td.number') !== null");
-            browser.click("Reset it");
-            browser.awaitText("goes on from there");
+            browser.click("Reset");
+            browser.awaitText("Offsets of readers reset");
             assertThat(millrace.get("/console/data/groups/readers").path("partitions").path(0).path("offset").asInt(-1)).isZero();
             setSeveralTopicsBack(millrace, browser);
             readAndWriteAvro(millrace, browser);
             for (String place : List.of("", "topics", "topics/lines", "topics/lines/settings", "groups/readers", "connectors/lines", "new/connector", "edit/connector/lines", "jobs",
-                    "plugins/sample", "nodes")) {
+                    "plugins/sample", "access", "topics/lines/messages/0/1", "nodes")) {
                 browser.value("document.querySelector('main > *').isOld = true; location.hash = '#/" + place + "'");
                 browser.await("!(document.querySelector('main > *') ?? {isOld: true}).isOld && !document.body.innerText.includes('One moment')");
                 assertThat(browser.value("document.activeElement.closest('main') !== null").asBoolean()).as("the focus is in the content of %s", place).isTrue();
                 assertThat(browser.nameless()).as(place).isEmpty();
             }
             assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/layout.js"))).asText()).isEmpty();
+            assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/units.js"))).asText()).isEmpty();
             // Chromium takes the refusal of a record for an error of the page.
             assertThat(browser.complaints()).allMatch(complaint -> complaint.contains("/written"));
         }
@@ -93,8 +96,8 @@ class ConsoleIT {
         browser.await("document.querySelectorAll('main tbody tr').length === 3");
         browser.press("Reset offsets");
         browser.await("document.querySelectorAll('dialog tbody tr').length === 3");
-        browser.choose("Go on from", "ago");
-        browser.press("Reset it");
+        browser.choose("Reset to", "ago");
+        browser.press("Reset");
         browser.await("document.querySelector('dialog') === null");
         assertThat(browser.value("document.activeElement.innerText").asText()).isEqualTo("Reset offsets");
     }
@@ -114,14 +117,16 @@ class ConsoleIT {
             millrace.await("a record", Duration.ofSeconds(30), () -> millrace.answers("/console/data/topics/orders"));
             browser.value("location.hash = '#/topics/orders'");
             browser.awaitText("{\"what\":\"three apples\"}");
-            browser.click("Send a record");
+            browser.click("Produce message");
             browser.type("Value", "{\"wat\":\"pears\"}");
-            browser.click("Send it");
+            browser.click("Produce");
             browser.awaitText("the schema has no field wat");
             browser.type("Value", "{\"what\":\"pears\"}");
-            browser.click("Send it");
+            browser.click("Produce");
             browser.awaitText("at offset");
             browser.awaitText("{\"what\":\"pears\"}");
+            // The field's name is in the schema, not in the stored bytes.
+            assertThat(millrace.get("/console/data/topics/orders/records?text=%22what%22:%22PEARS").path("records")).hasSize(1);
             Result printed = Millrace.command(Duration.ofSeconds(60), "consume", "orders", "--value-as", "converter", "--url", millrace.url());
             assertThat(printed.output()).isEqualTo("{\"what\":\"three apples\"}\n{\"what\":\"pears\"}\n");
             Result written = Millrace.command(Duration.ofSeconds(60), "produce", "orders", "--value-as", "converter", "--url", millrace.url(), "{\"what\":\"plums\"}",
@@ -135,7 +140,7 @@ class ConsoleIT {
     private static void install(Browser browser, Path file) {
         browser.click("Install a plugin");
         browser.file(file);
-        browser.click("Install it");
+        browser.click("Install");
         browser.awaitText("is active");
     }
 }
