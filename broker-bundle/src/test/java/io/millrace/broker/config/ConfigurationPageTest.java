@@ -68,6 +68,8 @@ class ConfigurationPageTest {
                 rows.put(key, row("`" + key + "`", parts[0].strip(), parts[1].strip()));
             });
         }
+        // A key that one bundle does not know is honoured if another declares it.
+        rows.keySet().removeAll(load("connect-bundles/runtime", "config-keys").keySet());
         return head("key", "", "why, or what to do instead") + String.join("", rows.values());
     }
 
