@@ -196,9 +196,10 @@ class TopicPropertiesTest {
         }
         send("plain " + text);
         // lz4's default of 9 stands for its fast mode, in Kafka too.
-        for (List<String> codec : List.of(List.of("gzip", "1", "9"), List.of("lz4", "9", "12"), List.of("zstd", "-5", "9"))) {
-            for (String level : codec.subList(1, 3)) {
-                set("compression.type", codec.getFirst(), "compression." + codec.getFirst() + ".level", level);
+        for (List<String> codec : List.of(List.of("gzip", "compression.gzip.level", "1", "9"), List.of("lz4", "compression.lz4.level", "9", "12"),
+                List.of("zstd", "compression.zstd.level", "-5", "9"))) {
+            for (String level : codec.subList(2, 4)) {
+                set("compression.type", codec.getFirst(), codec.get(1), level);
                 send(codec.getFirst() + text);
             }
         }
@@ -243,7 +244,7 @@ class TopicPropertiesTest {
     @Test
     void whatThisNodeDoesNotDoIsRefusedByName() {
         for (String property : List.of("preallocate=true", "remote.storage.enable=true", "remote.copy.lag.ms=5", "remote.log.copy.disable=true",
-                "local.retention.ms=5", "local.retention.bytes=5", "errors.deadletterqueue.group.enable=true")) {
+                "remote.copy.lag.bytes=5", "remote.log.delete.on.disable=true", "local.retention.ms=5", "local.retention.bytes=5", "errors.deadletterqueue.group.enable=true")) {
             assertThatThrownBy(() -> set(property.split("="))).as(property).cause().hasMessageStartingWith(property + ": ").hasMessageContaining("leave it at");
         }
     }

@@ -107,6 +107,32 @@ class OffsetExpiryTest {
     }
 
     @Test
+    void theRetentionIsTheConfiguredOne() {
+        shard = new GroupShard(CoordinatorSettings.of(Map.of("offsets.retention.minutes", "60")), () -> "id", new LocalMembers());
+        load();
+        commit(ORDERS);
+        pass(3_600_000 - 1);
+        assertThat(shard.offsets().of(GROUP)).hasSize(1);
+        pass(700_000);
+        assertThat(shard.exists(GROUP)).isFalse();
+    }
+
+    @Test
+    void theFirstRebalanceWaitsForTheConfiguredDelay() {
+        shard = new GroupShard(CoordinatorSettings.of(Map.of("group.initial.rebalance.delay.ms", "7000")), () -> "id", new LocalMembers());
+        load();
+        JoinGroupRequestData request = new JoinGroupRequestData().setGroupId(GROUP).setSessionTimeoutMs(SESSION).setRebalanceTimeoutMs(SESSION)
+                .setProtocolType("consumer");
+        request.protocols().add(new JoinGroupRequestProtocol().setName("range").setMetadata(subscription("orders")));
+        List<CompletableFuture<JoinGroupResponseData>> joins = new ArrayList<>();
+        run(journal -> joins.add(shard.membership().join(request, (short) 3, "client", "host", journal)));
+        pass(6_999);
+        assertThat(joins.getFirst()).isNotDone();
+        pass(1);
+        assertThat(joins.getFirst()).isCompleted();
+    }
+
+    @Test
     void offsetsOfTopicsThatMembersReadStayForEverAndThoseOfOthersGo() {
         join("consumer", subscription("orders", "payments"));
         commit(ORDERS);
