@@ -148,6 +148,7 @@ final class CleanedFile implements CleanedSegment {
 
     private void begin() throws IOException {
         try {
+            log.files().manifest().invalidate();
             swap.begin();
         } catch (IOException | RuntimeException e) {
             if (swap.isBegun()) {

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 
 /** A log of this store for the cleaner. */
 record CompactedLog(SegmentedLog log) implements CleanableLog {
@@ -84,6 +85,18 @@ record CompactedLog(SegmentedLog log) implements CleanableLog {
     @Override
     public long settledOffset() {
         return Math.min(log.lastStableOffset(), log.flush().durableOffset());
+    }
+
+    @Override
+    public boolean retainsTombstones() {
+        return log.replica().retainsTombstones();
+    }
+
+    @Override
+    public void corrupt(CorruptRecordException cause) {
+        if (log.replica().isReplica()) {
+            log.replica().corrupt(log.startOffset(), cause);
+        }
     }
 
     @Override

@@ -38,6 +38,9 @@ final class LogDir {
     /** How long a stop may write for the next start to be quick. */
     private static final long CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(2_000);
 
+    /** Kafka's default for {@code replica.high.watermark.checkpoint.interval.ms}. */
+    private static final long HIGH_WATERMARK_INTERVAL_MILLIS = 5_000;
+
     private final Path path;
     private final DiskSpace space;
     private final GroupCommit groupCommit;
@@ -45,6 +48,7 @@ final class LogDir {
     private final LogHousekeeping housekeeping;
     private final Map<TopicPartition, SegmentedLog> logs = new ConcurrentHashMap<>();
     private final LogDirCheckpoint checkpoint;
+    private final HighWatermarkCheckpoint highWatermarks;
     private final DiskProbe probe;
     /** Null if the folder could not be opened; so is what commits. */
     private final ProcessLock lock;
@@ -59,6 +63,7 @@ final class LogDir {
         this.files = new LogDirFiles(path);
         this.housekeeping = new LogHousekeeping(path);
         this.checkpoint = new LogDirCheckpoint(files.recoveryPoints(), logs.values(), space, this::suspect);
+        this.highWatermarks = new HighWatermarkCheckpoint(path, logs.values());
         this.probe = new DiskProbe(path, this::fail);
         this.groupCommit = lock == null ? null : new GroupCommit(times, journal, this::suspect);
     }
@@ -105,6 +110,7 @@ final class LogDir {
         LogDirFiles.Found found = files.look();
         journaled = JournalContent.read(path);
         checkpoint.begin(found.recoveryPoints());
+        highWatermarks.read();
         return found;
     }
 
@@ -132,6 +138,11 @@ final class LogDir {
                 checkpoint.run();
             }
         });
+        housekeeping.every(HIGH_WATERMARK_INTERVAL_MILLIS, () -> {
+            if (failure == null) {
+                highWatermarks.update();
+            }
+        });
         housekeeping.every(settings.retentionCheck().toMillis(), retention);
     }
 
@@ -147,10 +158,15 @@ final class LogDir {
         return checkpoint;
     }
 
+    HighWatermarkCheckpoint highWatermarks() {
+        return highWatermarks;
+    }
+
     void add(List<SegmentedLog> added) throws IOException {
         DurableFile.syncFolder(path);
         added.forEach(log -> logs.put(log.topicPartition(), log));
         checkpoint.begun(added);
+        highWatermarks.lower();
     }
 
     /** Takes in a log whose folder was here at the start. */
@@ -244,6 +260,7 @@ final class LogDir {
             closeLogs();
             if (failure == null) {
                 checkpoint.write(Map.of());
+                highWatermarks.update();
                 Map<TopicPartition, ClosedLog> closed = new HashMap<>();
                 logs.forEach((partition, log) -> {
                     if (log.checkpoint().isComplete()) {

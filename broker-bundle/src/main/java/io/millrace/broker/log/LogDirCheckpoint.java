@@ -96,6 +96,7 @@ final class LogDirCheckpoint {
                     stored = true;
                     written += log.checkpoint().store(false) ? 1 : 0;
                 }
+                log.replica().storeManifest();
                 if (completed < MOST_COMPLETED && log.checkpoint().isIdle()) {
                     log.checkpoint().complete();
                     completed++;

@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -56,6 +58,17 @@ final class LogDirFiles {
     record Found(boolean clean, FileTime closedAt, Map<TopicPartition, Long> recoveryPoints, Optional<Map<TopicPartition, ClosedLog>> closed,
                  List<PartitionFolder> partitions, Map<TopicPartition, Path> arriving) {
 
+        /** The partitions that had records here when the node ran last, as far as the checkpoints tell. */
+        Set<TopicPartition> expected() {
+            Set<TopicPartition> expected = new HashSet<>();
+            recoveryPoints.forEach((partition, offset) -> {
+                if (offset > 0) {
+                    expected.add(partition);
+                }
+            });
+            return expected;
+        }
+
         Known known(TopicPartition partition, PartitionFolder files) throws IOException {
             long recoveryPoint = recoveryPoints.getOrDefault(partition, 0L);
             if (clean && closed.isEmpty()) {
@@ -69,10 +82,10 @@ final class LogDirFiles {
             boolean touched = Files.getLastModifiedTime(files.path()).compareTo(closedAt) > 0;
             if (noted.isEndKnown() ? noted.isReplaced(files.log(noted.lastSegment())) : touched) {
                 LOG.info("{}: other files are there than when the node was stopped; the log is read from them", files.path());
-                return new Known(Left.REPLACED, 0, files.startOffset(), null);
+                return new Known(Left.REPLACED, 0, files.startOffset(), null, noted.endOffset());
             }
             boolean trusted = noted.isEndKnown() && !touched;
-            return new Known(trusted ? Left.CLOSED : Left.CLOSED_BY_OTHERS, recoveryPoint, files.startOffset(), trusted ? noted : null);
+            return new Known(trusted ? Left.CLOSED : Left.CLOSED_BY_OTHERS, recoveryPoint, files.startOffset(), trusted ? noted : null, noted.endOffset());
         }
     }
 

@@ -36,11 +36,12 @@ final class LogFiles {
     private final LogCheckpoint checkpoint;
     private final Availability availability;
     private final OpenSegments openSegments;
+    private final SegmentManifest manifest;
     /** The lowest offset at which the log was cut since the cleaner asked. */
     private final AtomicLong cutAt = new AtomicLong(Long.MAX_VALUE);
 
     LogFiles(TopicPartition partition, LogPlace place, LogLocks locks, Segments segments, LogOffsets offsets, LeaderEpochs epochs, LogTail tail,
-            LogReplay replay, LogFlush flush, LogCheckpoint checkpoint, Availability availability, OpenSegments openSegments) {
+            LogReplay replay, LogFlush flush, LogCheckpoint checkpoint, Availability availability, OpenSegments openSegments, SegmentManifest manifest) {
         this.partition = partition;
         this.place = place;
         this.locks = locks;
@@ -53,6 +54,7 @@ final class LogFiles {
         this.checkpoint = checkpoint;
         this.availability = availability;
         this.openSegments = openSegments;
+        this.manifest = manifest;
     }
 
     PartitionFolder folder() {
@@ -61,6 +63,10 @@ final class LogFiles {
 
     Segments segments() {
         return segments;
+    }
+
+    SegmentManifest manifest() {
+        return manifest;
     }
 
     /** What the next start may rely on. */
@@ -168,6 +174,7 @@ final class LogFiles {
 
     private List<Segment> cut(long offset, int indexIntervalBytes) throws IOException {
         checkpoint.lower(place, partition, offset);
+        manifest.invalidate();
         List<Segment> old = List.copyOf(segments.from(offset));
         Segment holding = old.getFirst();
         if (holding.baseOffset() >= offset) {
@@ -180,6 +187,7 @@ final class LogFiles {
 
     private List<Segment> beginAnew(long offset) throws IOException {
         checkpoint.lower(place, partition, 0);
+        manifest.invalidate();
         List<Segment> old = List.copyOf(segments.all());
         replaceEnd(old, removeAndBegin(old, offset), 0);
         offsets.startAt(offset);
@@ -217,6 +225,7 @@ final class LogFiles {
         checkpoint.cutTo(Math.min(known, end), replay);
         offsets.cutTo(end);
         flush.cutTo(active);
+        manifest.truncatedTo(Math.min(known, end));
         return old;
     }
 
@@ -228,6 +237,9 @@ final class LogFiles {
         try {
             Retention retention = new Retention(limits, segments.bytes(), offsets.start(), offsets.settled(), now);
             for (Segment segment = segments.first(); retention.takes(segment, segments.count() == 1); segment = segments.first()) {
+                if (gone.isEmpty()) {
+                    manifest.invalidate();
+                }
                 if (segments.count() == 1) {
                     tail.roll();
                 }
@@ -240,6 +252,7 @@ final class LogFiles {
                 offsets.startAt(Math.max(offsets.start(), segments.first().baseOffset()));
             }
             if (!gone.isEmpty()) {
+                manifest.startedAt(offsets.start());
                 epochs.startAt(offsets.start());
             }
         } finally {

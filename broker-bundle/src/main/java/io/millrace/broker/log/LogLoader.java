@@ -3,6 +3,7 @@ package io.millrace.broker.log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +34,7 @@ final class LogLoader {
     private final List<Arriving> arriving = new ArrayList<>();
     /** With a log that does not tell which topic it is of. */
     private final Set<LogDir> unknown = ConcurrentHashMap.newKeySet();
+    private final Set<TopicPartition> expected = new HashSet<>();
     private boolean clean = true;
     private int found;
 
@@ -53,6 +55,7 @@ final class LogLoader {
             try {
                 LogDirFiles.Found content = dir.look();
                 clean &= content.clean();
+                expected.addAll(content.expected());
                 content.arriving().forEach((partition, copy) -> arriving.add(new Arriving(partition, copy, dir)));
                 for (PartitionFolder files : content.partitions()) {
                     openings.add(() -> {
@@ -71,6 +74,7 @@ final class LogLoader {
             if (!unknown.contains(dir)) {
                 dropJournaled(dir);
             }
+            lowerHighWatermarks(dir);
         }
         if (dirs.stream().noneMatch(LogDir::isOnline)) {
             throw new IOException("none of the log folders works");
@@ -80,6 +84,17 @@ final class LogLoader {
     private void dropJournaled(LogDir dir) throws IOException {
         try {
             dir.dropJournaled();
+        } catch (IOException e) {
+            failed(dir, e);
+        }
+    }
+
+    /** A log that has become shorter must not meet its former high watermark again, with other records below it. */
+    private void lowerHighWatermarks(LogDir dir) throws IOException {
+        try {
+            if (dir.isOnline()) {
+                dir.highWatermarks().lower();
+            }
         } catch (IOException e) {
             failed(dir, e);
         }
@@ -125,6 +140,13 @@ final class LogLoader {
     /** How many folders of partitions there were. */
     int found() {
         return found;
+    }
+
+    /** Partitions that had records when the node ran last, and whose logs were not found. */
+    Set<TopicPartition> vanished() {
+        Set<TopicPartition> vanished = new HashSet<>(expected);
+        vanished.removeAll(logs.keySet());
+        return vanished;
     }
 
     /** Whether all log folders had been closed in order. */

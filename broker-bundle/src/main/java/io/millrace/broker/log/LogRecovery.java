@@ -36,8 +36,13 @@ final class LogRecovery {
      * @param recoveryPoint everything before was whole and on stable storage
      * @param startOffset   the first offset that counts
      * @param closed        where the log ends, if it is {@link Left#CLOSED}; else null
+     * @param closedEnd     where the log ended when this store closed it, whatever is there now; -1 if that is not known
      */
-    record Known(Left left, long recoveryPoint, long startOffset, ClosedLog closed) {
+    record Known(Left left, long recoveryPoint, long startOffset, ClosedLog closed, long closedEnd) {
+
+        Known(Left left, long recoveryPoint, long startOffset, ClosedLog closed) {
+            this(left, recoveryPoint, startOffset, closed, -1);
+        }
 
         /** Nothing exists yet. */
         static final Known NEW = new Known(Left.CLOSED_BY_OTHERS, 0, 0, null);

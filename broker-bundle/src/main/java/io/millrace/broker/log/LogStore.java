@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,7 @@ public final class LogStore implements AutoCloseable {
     /** A log that is nowhere may be in a folder that is not here. */
     private final boolean incomplete;
     private boolean closedInOrder;
+    private Set<TopicPartition> vanished = Set.of();
     private volatile long producerExpirationMs;
 
     private LogStore(LogDirSet dirs, LogDirs where, LogStoreConfig settings, FlushTimes flushTimes, Clock clock) throws IOException {
@@ -104,6 +106,8 @@ public final class LogStore implements AutoCloseable {
                     (System.nanoTime() - began) / 1_000_000);
         }
         closedInOrder = loader.isClean();
+        // With a folder that does not work, they may be there.
+        vanished = dirs.isIncomplete() ? Set.of() : loader.vanished();
         loader.arriving().forEach(arriving -> moves.resume(logs.get(arriving.partition()), arriving));
         return new DoubleLogs(loader.doubles());
     }
@@ -327,6 +331,26 @@ public final class LogStore implements AutoCloseable {
     /** Whether this start missed records that had been on stable storage. */
     public boolean lacksRecords() {
         return logs.values().stream().anyMatch(SegmentedLog::lacksRecords);
+    }
+
+    /** The partitions of which this start missed such records, or the whole log. */
+    public Set<TopicPartition> lostPartitions() {
+        Set<TopicPartition> lost = new HashSet<>(vanished);
+        logs.values().stream().filter(SegmentedLog::lacksRecords).forEach(log -> lost.add(log.topicPartition()));
+        return lost;
+    }
+
+    /** Whether the process before this one closed every log, and each is as it was left or among the {@link #lostPartitions}. */
+    public boolean isAsClosed() {
+        return closedInOrder && logs.values().stream().allMatch(log -> log.isAsClosed() || log.lacksRecords());
+    }
+
+    public List<Path> onlineFolders() {
+        return dirs.online().stream().map(LogDir::path).toList();
+    }
+
+    public List<TopicPartition> partitionsIn(Path folder) {
+        return dirs.of(folder).stream().flatMap(dir -> dir.logs().stream()).map(SegmentedLog::topicPartition).toList();
     }
 
     /** How many of the log folders do not work. */

@@ -73,8 +73,8 @@ final class LostRecords {
         });
     }
 
-    /** Behind the log's end. Blocks. @return whether there was any */
-    boolean restore(LogTail tail, LogLimits limits, long now) throws IOException {
+    /** Behind the log's end. Blocks. @param hole run before records are skipped that are nowhere @return whether there was any */
+    boolean restore(LogTail tail, LogLimits limits, long now, Runnable hole) throws IOException {
         return restore(Long.MAX_VALUE, new Target() {
             @Override
             public long endOffset() {
@@ -96,6 +96,7 @@ final class LostRecords {
                 areGone();
                 LOG.error("{}: offsets {} to {} were on stable storage, and are neither in the log nor in the journal: the disk lost them, or a file"
                         + " was removed", folder, tail.endOffset(), offset - 1);
+                hole.run();
                 tail.skipTo(offset);
             }
         });

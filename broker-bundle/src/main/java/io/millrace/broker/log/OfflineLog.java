@@ -1,6 +1,7 @@
 package io.millrace.broker.log;
 
 import io.millrace.broker.log.follow.Commitment;
+import io.millrace.broker.log.follow.ReplicaStorage;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -26,6 +27,11 @@ final class OfflineLog implements PartitionLog {
 
     private KafkaStorageException offline() {
         return new KafkaStorageException(partition + " is offline: it is in none of the log folders that work; repair the one that is missing, then restart");
+    }
+
+    @Override
+    public ReplicaStorage replica() {
+        throw offline();
     }
 
     @Override

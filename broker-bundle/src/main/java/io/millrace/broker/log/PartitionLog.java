@@ -1,6 +1,7 @@
 package io.millrace.broker.log;
 
 import io.millrace.broker.log.follow.Commitment;
+import io.millrace.broker.log.follow.ReplicaStorage;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -115,6 +116,9 @@ public interface PartitionLog {
      * follow this one. Producers and epochs are forgotten.
      */
     void restartAt(long offset);
+
+    /** @throws org.apache.kafka.common.errors.KafkaStorageException if the log has not been online since the start */
+    ReplicaStorage replica();
 
     /** Those who write here, as far as it knows of them. */
     PartitionProducers producers();

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.internal.FileLogInputStream.FileChannelRecordBatch;
 import org.apache.kafka.common.record.internal.FileRecords;
@@ -153,6 +154,9 @@ final class Segment {
     Records read(long offset, int maxBytes, long maxOffset, boolean minOneBatch) {
         int bytes = file.bytes();
         FileRecords open = file.open();
+        if (open.sizeInBytes() < bytes) {
+            throw new CorruptRecordException(file + " has " + open.sizeInBytes() + " of its " + bytes + " bytes");
+        }
         int limit = bytes;
         if (maxOffset < file.endOffset()) {
             LogOffsetPosition end = find(open, maxOffset);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
@@ -47,9 +48,12 @@ final class SegmentedLog implements PartitionLog {
     private final LogReader reader;
     private final LogFiles files;
     private final Role role = new Role();
+    private final SegmentManifest manifest;
+    private final ReplicaFiles replica;
     private volatile LogConfig config;
     private volatile LogLimits limits;
     private volatile boolean lacksRecords;
+    private volatile boolean asClosed;
 
     /** To be opened before anything else. @param producerExpirationMs after which idle producers are forgotten */
     SegmentedLog(PartitionFolder folder, TopicPartition partition, Uuid topicId, LogConfig config, Clock clock, LogDir dir, OpenSegments openSegments,
@@ -74,7 +78,9 @@ final class SegmentedLog implements PartitionLog {
         this.tail = new LogTail(place, segments, offsets, replay, epochs, flush, checkpoint, openSegments, clock);
         this.appender = new LogAppender(partition, place, states, tail, offsets, availability);
         this.reader = new LogReader(partition, segments, offsets, availability);
-        this.files = new LogFiles(partition, place, locks, segments, offsets, epochs, tail, replay, flush, checkpoint, availability, openSegments);
+        this.manifest = new SegmentManifest(place, segments);
+        this.replica = new ReplicaFiles(this, role, manifest);
+        this.files = new LogFiles(partition, place, locks, segments, offsets, epochs, tail, replay, flush, checkpoint, availability, openSegments, manifest);
     }
 
     /** Finds the segments and brings them into order. */
@@ -82,6 +88,7 @@ final class SegmentedLog implements PartitionLog {
         PartitionFolder folder = place.folder();
         PartitionFolder.Content content = folder.content();
         LostRecords lost = new LostRecords(folder.path(), dir().journaled(topicId, partition.partition()));
+        manifest.verify(content.logs());
         new LogRecovery(folder, limits.indexIntervalBytes(), openSegments, lost).open(segments, content.logs(), known);
         tail.begin(known.startOffset());
         long found = offsets.end();
@@ -100,8 +107,14 @@ final class SegmentedLog implements PartitionLog {
         }
         flush.begin(known.clean() ? found : Math.min(known.recoveryPoint(), found));
         checkpoint.begin(flush.durableOffset(), known.endOffset());
-        boolean restored = lost.restore(tail, limits, clock.millis());
-        lacksRecords = lost.areIncomplete();
+        manifest.recovered();
+        boolean restored = lost.restore(tail, limits, clock.millis(), manifest::sealedShort);
+        long expectedEnd = Math.max(known.recoveryPoint(), known.closedEnd());
+        if (offsets.end() < expectedEnd && !lost.areIncomplete()) {
+            LOG.warn("{} ends at offset {}, but it reached {} when the node ran last", folder.path(), offsets.end(), expectedEnd);
+        }
+        lacksRecords = lost.areIncomplete() || offsets.end() < expectedEnd || manifest.firstLost().isPresent();
+        asClosed = known.clean() && offsets.end() == known.closedEnd();
         if (offsets.end() < known.startOffset()) {
             // Deleted by request before they were on stable storage: their offsets are not given again, they would be hidden by the next start.
             tail.skipTo(known.startOffset());
@@ -111,6 +124,7 @@ final class SegmentedLog implements PartitionLog {
         }
         offsets.startAt(Math.min(Math.max(known.startOffset(), segments.first().baseOffset()), offsets.end()));
         offsets.advance(offsets.end());
+        replica.opened(known.equals(LogRecovery.Known.NEW) && offsets.end() == 0);
     }
 
     @Override
@@ -240,8 +254,28 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public long truncateTo(long offset) {
+        if (replica.isReplica()) {
+            lowerHighWatermark(offset);
+        }
         closeLater(files.truncateTo(offset, limits));
         return offsets.end();
+    }
+
+    private void lowerHighWatermark(long offset) {
+        locks.appending().lock();
+        try {
+            if (offset < offsets.highWatermark()) {
+                offsets.limit(offset);
+            }
+        } finally {
+            locks.appending().unlock();
+        }
+        replica.lowerHighWatermark(offset);
+    }
+
+    @Override
+    public ReplicaFiles replica() {
+        return replica;
     }
 
     @Override
@@ -292,12 +326,20 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public Records read(long offset, int maxBytes, long maxOffset, boolean minOneBatch) {
-        return reader.read(offset, maxBytes, maxOffset, minOneBatch);
+        try {
+            return reader.read(offset, maxBytes, maxOffset, minOneBatch);
+        } catch (KafkaException e) {
+            throw replica.readFailed(offset, e);
+        }
     }
 
     @Override
     public Committed readCommitted(long offset, int maxBytes, long maxOffset, boolean minOneBatch) {
-        return reader.readCommitted(offset, maxBytes, maxOffset, minOneBatch);
+        try {
+            return reader.readCommitted(offset, maxBytes, maxOffset, minOneBatch);
+        } catch (KafkaException e) {
+            throw replica.readFailed(offset, e);
+        }
     }
 
     @Override
@@ -425,6 +467,11 @@ final class SegmentedLog implements PartitionLog {
         return lacksRecords;
     }
 
+    /** Whether it was closed in order, and the start found it as it was left. */
+    boolean isAsClosed() {
+        return asClosed;
+    }
+
     LogDir dir() {
         return place.dir();
     }
@@ -470,6 +517,7 @@ final class SegmentedLog implements PartitionLog {
         flush.run();
         try {
             checkpoint.complete();
+            replica.storeManifest();
         } catch (IOException | RuntimeException e) {
             LOG.warn("{}: not closed in order, the next start recovers it: {}", folder(), e.toString());
         }

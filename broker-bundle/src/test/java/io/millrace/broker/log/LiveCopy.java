@@ -13,14 +13,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Copies the directory of an open log store, whose background threads rename and delete files at any moment. */
-final class LiveCopy {
+public final class LiveCopy {
 
     private static final int ATTEMPTS = 100;
 
     private LiveCopy() {}
 
     /** Starts over when a file vanishes, since leaving it out could give a state that no crash leaves. */
-    static void copy(Path source, Path target, Predicate<String> fileNames, CopyOption... options) throws IOException {
+    public static void copy(Path source, Path target, Predicate<String> fileNames, CopyOption... options) throws IOException {
         for (int attempt = 1; ; attempt++) {
             List<Path> copied = new ArrayList<>();
             try {

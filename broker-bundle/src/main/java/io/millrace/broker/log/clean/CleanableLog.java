@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 
 /**
  * A partition's log as the cleaner sees it. One thread cleans a log at a time, while others append to it, read it and delete it.
@@ -35,6 +36,15 @@ public interface CleanableLog {
      * was not cut.
      */
     long takeCut();
+
+    /** Whether tombstones and transaction markers have to stay for now, because another replica has yet to copy them. */
+    default boolean retainsTombstones() {
+        return false;
+    }
+
+    /** A batch could not be read. */
+    default void corrupt(CorruptRecordException cause) {
+    }
 
     /** By base offset; the last one is appended to. */
     List<? extends CleanableSegment> segments();

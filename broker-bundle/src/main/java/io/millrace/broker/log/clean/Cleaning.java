@@ -47,6 +47,9 @@ final class Cleaning {
     CleaningReport run() throws IOException {
         try {
             return clean();
+        } catch (CorruptRecordException e) {
+            log.corrupt(e);
+            throw e;
         } finally {
             decompression.close();
             batches.shrink();
@@ -135,7 +138,8 @@ final class Cleaning {
             for (int i = 0; i < group.size(); i++) {
                 CleanableSegment segment = group.get(i);
                 transactions.expect(log.abortedTransactions(segment.baseOffset(), ends.get(i)));
-                RecordRetention retention = new RecordRetention(now, policy.deleteRetentionMs(), latest, transactions, log.lastRecordsOfProducers(), until);
+                RecordRetention retention = new RecordRetention(now, policy.deleteRetentionMs(), latest, transactions, log.lastRecordsOfProducers(), until,
+                        log.retainsTombstones());
                 size += clean(segment, cleaned, retention);
                 for (CleanableLog.AbortedTransaction aborted : transactions.takeKept()) {
                     cleaned.append(aborted);

@@ -17,15 +17,18 @@ final class RecordRetention extends RecordFilter {
     private final CleanedTransactions transactions;
     private final Map<Long, LastRecord> producers;
     private final long until;
+    private final boolean retainsTombstones;
     private boolean batchGoes;
 
     /** @param until where this cleaning ends: the batch before it stays, so that the log's end is found */
-    RecordRetention(long now, long deleteRetentionMs, OffsetMap latest, CleanedTransactions transactions, Map<Long, LastRecord> producers, long until) {
+    RecordRetention(long now, long deleteRetentionMs, OffsetMap latest, CleanedTransactions transactions, Map<Long, LastRecord> producers, long until,
+            boolean retainsTombstones) {
         super(now, deleteRetentionMs);
         this.latest = latest;
         this.transactions = transactions;
         this.producers = producers;
         this.until = until;
+        this.retainsTombstones = retainsTombstones;
     }
 
     @Override
@@ -43,7 +46,7 @@ final class RecordRetention extends RecordFilter {
     }
 
     private boolean isOver(RecordBatch batch) {
-        return batch.deleteHorizonMs().isPresent() && batch.deleteHorizonMs().getAsLong() <= currentTime;
+        return !retainsTombstones && batch.deleteHorizonMs().isPresent() && batch.deleteHorizonMs().getAsLong() <= currentTime;
     }
 
     private boolean isLastOfProducer(RecordBatch batch) {

@@ -47,7 +47,7 @@ public final class CheckpointLines {
     }
 
     /** As {@link #read}, of what {@link #writeSummed} gave. */
-    static Optional<List<String[]>> readSummed(Path file, int fields) throws IOException {
+    public static Optional<List<String[]>> readSummed(Path file, int fields) throws IOException {
         List<String[]> lines = read(file, fields).orElse(List.of());
         if (lines.isEmpty()) {
             return Optional.empty();
@@ -62,7 +62,7 @@ public final class CheckpointLines {
     }
 
     /** With a checksum, which has as many fields as the other lines. */
-    static String writeSummed(List<String> lines, int fields) {
+    public static String writeSummed(List<String> lines, int fields) {
         List<String> summed = new ArrayList<>(lines);
         summed.add(SUM + " 0".repeat(fields - 2) + " " + DurableFile.checksum(String.join("\n", lines)));
         return write(summed);

@@ -14,6 +14,11 @@ public interface Commitment {
      */
     boolean knowsEnd();
 
+    /** Whether another replica could take over as the leader now. */
+    default boolean hasOtherInSyncReplica() {
+        return false;
+    }
+
     /** Records were appended, or were there already. @param awaited whether somebody will ask for them to be committed */
     void appended(boolean awaited);
 

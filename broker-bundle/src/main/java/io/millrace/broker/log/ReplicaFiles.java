@@ -1,0 +1,221 @@
+package io.millrace.broker.log;
+
+import io.millrace.broker.log.follow.ReplicaStorage;
+import io.millrace.broker.log.follow.Role;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link ReplicaStorage} of a {@link SegmentedLog}. */
+final class ReplicaFiles implements ReplicaStorage {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaFiles.class);
+    private static final long INTACT = Long.MAX_VALUE;
+
+    private final SegmentedLog log;
+    private final Role role;
+    private final SegmentManifest manifest;
+    private final AtomicLong corruptFrom = new AtomicLong(INTACT);
+
+    private volatile long checkpointed;
+    private volatile boolean retainsTombstones;
+    private volatile Runnable damageListener = () -> {};
+    /** Where the log ended before a repair; -1 if no segments are kept. An earlier process may have left some. */
+    private volatile long repairingUntil;
+
+    ReplicaFiles(SegmentedLog log, Role role, SegmentManifest manifest) {
+        this.log = log;
+        this.role = role;
+        this.manifest = manifest;
+    }
+
+    /** The log is open. @param created whether it is new, so that a stored high watermark is that of a deleted topic */
+    void opened(boolean created) {
+        long stored = created ? 0 : log.dir().highWatermarks().stored(log.topicPartition());
+        checkpointed = Math.min(stored, log.endOffset());
+        repairingUntil = created ? -1 : 0;
+    }
+
+    /** Whether the node belongs to a cluster, and has been told what to do with this log. */
+    boolean isReplica() {
+        return role.commitment() != null;
+    }
+
+    @Override
+    public long checkpointedHighWatermark() {
+        return Math.min(checkpointed, log.endOffset());
+    }
+
+    long highWatermarkToStore() {
+        return isReplica() ? Math.min(log.highWatermark(), log.flush().durableOffset()) : checkpointed;
+    }
+
+    /** Before a truncation; the log's own high watermark is lower already. */
+    void lowerHighWatermark(long offset) {
+        checkpointed = Math.min(checkpointed, offset);
+        try {
+            if (log.dir().highWatermarks().stored(log.topicPartition()) > offset) {
+                log.dir().highWatermarks().lower();
+            }
+        } catch (IOException e) {
+            throw new KafkaStorageException(log.topicPartition() + ": cannot lower its stored high watermark: " + e, e);
+        }
+    }
+
+    /** Part of each checkpoint. */
+    void storeManifest() throws IOException {
+        if (isReplica() && manifest.isStale(log.flush().syncedOffset())) {
+            log.files().renaming().lock();
+            try {
+                if (log.isOnline()) {
+                    manifest.store(log.flush().syncedOffset());
+                }
+            } finally {
+                log.files().renaming().unlock();
+            }
+        }
+    }
+
+    @Override
+    public void retainTombstones(boolean retain) {
+        retainsTombstones = retain;
+    }
+
+    boolean retainsTombstones() {
+        return retainsTombstones;
+    }
+
+    @Override
+    public OptionalLong damagedFrom() {
+        long corrupt = corruptFrom.get();
+        long first = Math.min(corrupt < log.startOffset() ? INTACT : corrupt, manifest.firstLost().orElse(INTACT));
+        return first == INTACT ? OptionalLong.empty() : OptionalLong.of(first);
+    }
+
+    @Override
+    public void markDamaged(long offset) {
+        long start = log.startOffset();
+        corruptFrom.updateAndGet(known -> known < start ? offset : Math.min(known, offset));
+        damageListener.run();
+    }
+
+    @Override
+    public void onDamage(Runnable listener) {
+        damageListener = listener;
+    }
+
+    /** @return what the reader is to be told: an error that clients retry if another replica can take over */
+    RuntimeException readFailed(long offset, RuntimeException failure) {
+        if (!isReplica() || !isDamage(failure)) {
+            return failure;
+        }
+        corrupt(offset, failure);
+        return role.commitment().hasOtherInSyncReplica()
+                ? new NotLeaderOrFollowerException(log.topicPartition() + ": this replica is damaged at offset " + offset
+                        + ", and another one is about to lead", failure)
+                : failure;
+    }
+
+    private static boolean isDamage(RuntimeException failure) {
+        return failure instanceof CorruptRecordException || failure.getCause() instanceof NoSuchFileException;
+    }
+
+    void corrupt(long offset, Exception cause) {
+        if (damagedFrom().isEmpty()) {
+            LOG.error("{}: this replica is damaged at or after offset {}, and will be repaired from another in-sync"
+                    + " replica if there is one: {}", log.topicPartition(), offset, cause.getMessage());
+        }
+        markDamaged(offset);
+    }
+
+    @Override
+    public Verified verify(long offset, int maxBytes) {
+        long next = offset;
+        int bytes = 0;
+        long stamp = log.files().segments().stamp();
+        try {
+            for (RecordBatch batch : log.read(offset, maxBytes, log.endOffset(), true).batches()) {
+                batch.ensureValid();
+                next = batch.nextOffset();
+                bytes += batch.sizeInBytes();
+            }
+        } catch (CorruptRecordException e) {
+            // A truncation changes a file under its readers.
+            if (!log.files().segments().replacedSince(stamp)) {
+                corrupt(next, e);
+            }
+        } catch (KafkaException e) {
+            LOG.debug("{}: cannot verify offset {}: {}", log.topicPartition(), next, e.toString());
+        }
+        return new Verified(next, bytes);
+    }
+
+    @Override
+    public void truncateDamage() {
+        long damaged = damagedFrom().orElse(INTACT);
+        if (damaged == INTACT) {
+            return;
+        }
+        Segments segments = log.files().segments();
+        // The leader may have compacted away a tombstone behind the damage for a key that this log has before it.
+        Segment first = log.config().compacted() ? segments.first() : segments.holding(damaged);
+        boolean missing = manifest.firstLost().equals(OptionalLong.of(damaged)) && !log.config().compacted();
+        long offset = first == null || missing ? damaged : Math.min(damaged, first.baseOffset());
+        long end = log.endOffset();
+        keep(offset, SegmentCopies.REPAIRING);
+        repairingUntil = end;
+        log.truncateTo(offset);
+        corruptFrom.set(INTACT);
+        LOG.warn("{}: copying offsets {} to {} again from the leader; until then the old segments are kept as *{}",
+                log.topicPartition(), offset, end - 1, SegmentCopies.REPAIRING);
+    }
+
+    @Override
+    public void repaired() {
+        if (repairingUntil < 0 || log.endOffset() < repairingUntil) {
+            return;
+        }
+        if (repairingUntil > 0) {
+            LOG.info("{}: repaired", log.topicPartition());
+        }
+        repairingUntil = -1;
+        log.dir().housekeeping().later(0, () -> {
+            log.files().renaming().lock();
+            try {
+                if (log.isOnline() && repairingUntil < 0) {
+                    SegmentCopies.delete(log.files().folder(), SegmentCopies.REPAIRING);
+                }
+            } finally {
+                log.files().renaming().unlock();
+            }
+        });
+    }
+
+    @Override
+    public List<Path> copyFrom(long offset) {
+        return keep(offset, SegmentCopies.TRUNCATED);
+    }
+
+    private List<Path> keep(long offset, String suffix) {
+        log.dir().space().check();
+        log.files().renaming().lock();
+        try {
+            return SegmentCopies.keep(log.files().folder(), log.files().segments(), offset, suffix);
+        } catch (IOException e) {
+            throw new KafkaStorageException(
+                    log.topicPartition() + ": cannot keep a copy of the records from offset " + offset + " on: " + e, e);
+        } finally {
+            log.files().renaming().unlock();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.millrace.broker.log;
+
+import io.millrace.broker.log.file.DurableFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keeps the records that a truncation is about to remove, in files that the log does not read. */
+final class SegmentCopies {
+
+    /** Suffix of segments that are kept until the log has been copied again from its leader. */
+    static final String REPAIRING = ".repairing";
+    /** Suffix of committed records that the leader does not have. They stay until the user deletes them. */
+    static final String TRUNCATED = ".truncated";
+
+    private SegmentCopies() {}
+
+    /** Durable on return. Segments that go as a whole are linked, so that they take no more space than before. */
+    static List<Path> keep(PartitionFolder folder, Segments segments, long offset, String suffix) throws IOException {
+        List<Path> copies = new ArrayList<>();
+        for (Segment segment : segments.from(offset)) {
+            if (Files.notExists(segment.logFile()) || segment.bytes() == 0) {
+                continue;
+            }
+            Path copy = unusedName(folder, Math.max(offset, segment.baseOffset()), suffix);
+            if (segment.baseOffset() >= offset) {
+                link(segment.logFile(), copy);
+                copies.add(copy);
+            } else if (suffix.equals(TRUNCATED)) {
+                copyTail(segment.logFile(), segment.positionBefore(offset), copy);
+                copies.add(copy);
+            }
+        }
+        DurableFile.syncFolder(folder.path());
+        return copies;
+    }
+
+    static void delete(PartitionFolder folder, String suffix) throws IOException {
+        try (DirectoryStream<Path> copies = Files.newDirectoryStream(folder.path(), "*" + suffix)) {
+            for (Path copy : copies) {
+                Files.deleteIfExists(copy);
+            }
+        }
+    }
+
+    private static Path unusedName(PartitionFolder folder, long offset, String suffix) {
+        String name = folder.log(offset).getFileName().toString();
+        Path copy = folder.path().resolve(name + suffix);
+        for (int number = 2; Files.exists(copy); number++) {
+            copy = folder.path().resolve(name + "." + number + suffix);
+        }
+        return copy;
+    }
+
+    private static void link(Path segment, Path copy) throws IOException {
+        try {
+            Files.createLink(copy, segment);
+        } catch (UnsupportedOperationException | FileSystemException _) {
+            copyTail(segment, 0, copy);
+        }
+    }
+
+    private static void copyTail(Path segment, long position, Path copy) throws IOException {
+        try (FileChannel from = FileChannel.open(segment);
+                FileChannel to = FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            for (long at = position; at < from.size(); ) {
+                at += from.transferTo(at, from.size() - at, to);
+            }
+            to.force(true);
+        } catch (IOException e) {
+            Files.deleteIfExists(copy);
+            throw e;
+        }
+    }
+}

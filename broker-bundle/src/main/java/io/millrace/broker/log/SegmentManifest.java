@@ -1,0 +1,157 @@
+package io.millrace.broker.log;
+
+import io.millrace.broker.log.file.CheckpointLines;
+import io.millrace.broker.log.file.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file that lists a replica's sealed segments with their sizes, so that a start notices one that is missing or
+ * short. Offsets cannot tell that, because compaction and retention leave gaps, too.
+ *
+ * <p>Whoever removes or replaces a segment calls {@link #invalidate} first, and the next checkpoint writes the list
+ * again. Lost segments stay listed until the log is repaired. Used with the log's {@code renaming} lock held.
+ */
+final class SegmentManifest {
+
+    static final String NAME = "segment-checkpoint";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentManifest.class);
+    private static final int FIELDS = 2;
+    private static final long NONE = -1;
+
+    private final LogPlace place;
+    private final Segments segments;
+    /** The sizes that damaged segments should have, by base offset. */
+    private final TreeMap<Long, Long> lost = new TreeMap<>();
+
+    private volatile long firstLost = NONE;
+    /** The file lists the segments before this offset; {@link #NONE} if it has to be written. */
+    private volatile long listedUntil = NONE;
+
+    SegmentManifest(LogPlace place, Segments segments) {
+        this.place = place;
+        this.segments = segments;
+    }
+
+    /** Compares the list with the files. To be called before recovery changes any of them. */
+    void verify(List<Long> bases) throws IOException {
+        int intact = 0;
+        for (String[] line : CheckpointLines.readSummed(file(), FIELDS).orElse(List.of())) {
+            long base = Long.parseLong(line[0]);
+            long expected = Long.parseLong(line[1]);
+            Path segment = place.folder().log(base);
+            boolean exists = Files.exists(segment);
+            if (exists && Files.size(segment) == expected) {
+                intact++;
+            } else {
+                LOG.error("{} {}: this replica lacks records from offset {} on", segment,
+                        exists ? "does not have the size that it was written with" : "is missing", base);
+                lost.put(base, expected);
+            }
+        }
+        changed();
+        if (lost.isEmpty() && intact == bases.size() - 1) {
+            listedUntil = bases.getLast();
+        }
+    }
+
+    /** Recovery is done. What it cut from the end of the log is no hole: the log is merely shorter. */
+    void recovered() throws IOException {
+        long active = segments.active().baseOffset();
+        if (!lost.tailMap(active).isEmpty() || listedUntil > active) {
+            lost.tailMap(active).clear();
+            changed();
+            invalidate();
+        }
+    }
+
+    /** The active segment is about to be sealed although records are missing at its end. */
+    void sealedShort() {
+        lost.put(segments.active().baseOffset(), NONE);
+        changed();
+        try {
+            invalidate();
+        } catch (IOException e) {
+            LOG.warn("cannot write {}, will retry at the next checkpoint: {}", file(), e.toString());
+        }
+    }
+
+    /** The base offset of the first segment that is missing or short. Needs no lock. */
+    OptionalLong firstLost() {
+        long first = firstLost;
+        return first == NONE ? OptionalLong.empty() : OptionalLong.of(first);
+    }
+
+    /** Segments are about to change. Durable on return, and needs no space unless segments are lost. */
+    void invalidate() throws IOException {
+        listedUntil = NONE;
+        if (!lost.isEmpty() && !place.dir().space().isScarce()) {
+            write(lost);
+        } else if (Files.deleteIfExists(file())) {
+            DurableFile.syncFolder(place.folder().path());
+        }
+    }
+
+    /** The log was truncated to that offset, so what it lacked behind it no longer counts. */
+    void truncatedTo(long offset) throws IOException {
+        if (!lost.tailMap(offset).isEmpty()) {
+            lost.tailMap(offset).clear();
+            changed();
+            invalidate();
+        }
+    }
+
+    /** The records before that offset were deleted, so segments that were lost before it no longer count. */
+    void startedAt(long offset) throws IOException {
+        Segment first = segments.holding(offset);
+        if (first != null && !lost.headMap(first.baseOffset()).isEmpty()) {
+            lost.headMap(first.baseOffset()).clear();
+            changed();
+            invalidate();
+        }
+    }
+
+    /** Whether {@link #store} has something to do. Needs no lock. */
+    boolean isStale(long syncedOffset) {
+        Segment unsynced = segments.holding(syncedOffset);
+        return unsynced != null && unsynced.baseOffset() != listedUntil;
+    }
+
+    /** Lists the segments that are completely on stable storage. */
+    void store(long syncedOffset) throws IOException {
+        if (!isStale(syncedOffset)) {
+            return;
+        }
+        long until = segments.holding(syncedOffset).baseOffset();
+        TreeMap<Long, Long> sizes = new TreeMap<>(lost);
+        for (Segment segment : segments.all()) {
+            if (segment.baseOffset() < until) {
+                sizes.putIfAbsent(segment.baseOffset(), (long) segment.bytes());
+            }
+        }
+        if (!sizes.isEmpty()) {
+            write(sizes);
+        }
+        listedUntil = until;
+    }
+
+    private void write(TreeMap<Long, Long> sizes) throws IOException {
+        List<String> lines = sizes.entrySet().stream().map(size -> size.getKey() + " " + size.getValue()).toList();
+        DurableFile.replace(file(), CheckpointLines.writeSummed(lines, FIELDS));
+    }
+
+    private void changed() {
+        firstLost = lost.isEmpty() ? NONE : lost.firstKey();
+    }
+
+    private Path file() {
+        return place.folder().path().resolve(NAME);
+    }
+}

@@ -1,0 +1,52 @@
+package io.millrace.broker.log.follow;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** What a log keeps and does because it is one of several replicas. Thread-safe. */
+public interface ReplicaStorage {
+
+    /** The high watermark that the last process stored, at most the log's end; 0 if there is none. */
+    long checkpointedHighWatermark();
+
+    /** While set, compaction keeps tombstones and transaction markers, because another replica has yet to copy them. */
+    void retainTombstones(boolean retain);
+
+    /** The first offset from which records may be missing or corrupt; empty if no damage is known. */
+    OptionalLong damagedFrom();
+
+    /** The log has to be copied again from that offset on. */
+    void markDamaged(long offset);
+
+    /** Has {@code listener} run whenever damage is found. It must not block. */
+    void onDamage(Runnable listener);
+
+    /**
+     * Checks the CRCs of the batches from that offset on, and marks the log as damaged if one is wrong.
+     *
+     * @return what was checked; no bytes if there are no more records or the first batch is corrupt
+     */
+    Verified verify(long offset, int maxBytes);
+
+    /** @param nextOffset the offset after the last batch that was checked */
+    record Verified(long nextOffset, int bytes) {}
+
+    /**
+     * Truncates the log to before the damage, so that it can follow a leader from there. The removed segments are kept
+     * until {@link #repaired}. Only for a replica that is not counted on to have any record.
+     *
+     * @throws org.apache.kafka.common.errors.KafkaStorageException if that is not possible now
+     */
+    void truncateDamage();
+
+    /** The replica is in sync, so the segments that {@link #truncateDamage} kept are deleted. */
+    void repaired();
+
+    /**
+     * Copies the records from that offset on into files that the log never reads or deletes.
+     *
+     * @throws org.apache.kafka.common.errors.KafkaStorageException if they cannot be written
+     */
+    List<Path> copyFrom(long offset);
+}
