@@ -11,9 +11,8 @@ import io.millrace.broker.cluster.Joining;
 import io.millrace.broker.cluster.Membership;
 import io.millrace.broker.cluster.NodeClients;
 import io.millrace.broker.cluster.Place;
-import io.millrace.broker.cluster.UnreportedLoss;
+import io.millrace.broker.cluster.StorageEvidence;
 import io.millrace.broker.config.NodeSettings;
-import io.millrace.broker.control.Registration.Kept;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.handler.DescribeQuorum;
 import io.millrace.broker.handler.Handlers;
@@ -120,17 +119,19 @@ public final class BrokerServer implements Broker, AutoCloseable {
             NodeSettings settings = config.settings();
             CleanerSettings.of(settings);
             LogDirs dirs = config.logDirs(folder);
+            String last = Cluster.lastAddress(folder.quorum());
             LogStore store = opened(parts, LogStore.open(dirs, config.logs(settings), clock));
+            StorageEvidence storage = new StorageEvidence(folder.quorum().getParent(), store);
+            if (last != null) {
+                storage.recordRecovery();
+            }
             HostPort told = BrokerConfig.advertised(clients.getFirst(), listener.address());
             Node self = new Node(folder.nodeId(), told.host(), told.port());
-            String last = Cluster.lastAddress(folder.quorum());
-            UnreportedLoss loss = new UnreportedLoss(folder.quorum().getParent());
-            Kept kept = last == null ? kept(store) : loss.record(kept(store));
             checkAlone(security, Optional.ofNullable(last).map(_ -> "data folder " + config.data().toAbsolutePath() + " is of a node of several"));
             PeerServer peers = opened(parts, PeerServer.bind(config.listenForNodes(listener.address(), last, security.nodes().isClosed())));
             HostPort toNodes = config.toldToNodes(peers.address(), told);
             Place place = new Place(folder.clusterId(), self.id(), folder.quorum(), addresses(clients, outer), toNodes.toString(), dirs.registry()::ids,
-                    () -> kept, security.nodes());
+                    storage, security.nodes());
             ClusterMetadata metadata;
             Cluster cluster;
             checkJoin(config, folder, joining.get() != null || last != null);
@@ -146,7 +147,6 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     config.join().ifPresent(join -> joining.set(Joining.ask(join, security.nodes())));
                 }
                 cluster.enter(joining.get() == null ? List.of() : joining.get().seeds());
-                loss.reported();
             } else {
                 metadata = opened(parts, ClusterMetadata.open(folder.clusterId(), self, folder.metadataJournal(), store, settings));
                 cluster = opened(parts, Cluster.alone(place, metadata));
@@ -236,10 +236,6 @@ public final class BrokerServer implements Broker, AutoCloseable {
         }
     }
 
-    private static Kept kept(LogStore store) {
-        return store.lacksRecords() ? Kept.LESS : store.wasClosedInOrder() ? Kept.ALL : Kept.DURABLE;
-    }
-
     /** Of a node whose data folder is new. */
     private static DataFolder.Identity identity(BrokerConfig config, Security security, ClientListener first, AtomicReference<Joining> joining) {
         if (config.join().isEmpty()) {
@@ -319,7 +315,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
     public HealthCheck health() {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
-        return () -> Stream.of(logs, cleaning, security.health()).flatMap(check -> check.findings().stream()).toList();
+        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, security.health()).flatMap(check -> check.findings().stream()).toList();
     }
 
     /** Absent if {@code log.cleaner.enable=false}. */

@@ -196,11 +196,7 @@ final class SharedCluster implements Cluster, AutoCloseable {
                     leads.merge(state.leader(), 1, Integer::sum);
                 } else {
                     leaderless++;
-                    awaited.addAll(state.isr());
-                    awaited.addAll(state.elr());
-                    if (state.replicas().size() == 1) {
-                        awaited.addAll(state.replicas());
-                    }
+                    state.presumedComplete().stream().filter(node -> !now.nodes().isLive(node)).forEach(awaited::add);
                 }
             }
         }

@@ -21,8 +21,10 @@ record Arrival(Registration registration, Member member) {
         byte[] address = member.address().getBytes(StandardCharsets.UTF_8);
         // The controller chooses the epoch.
         byte[] node = MetadataBytes.of(registration.previousEpoch(), List.of(new MetadataRecord.NodeRegistered(registration.node(), 0, registration.incarnation(),
-                registration.addresses(), registration.rack(), registration.logDirs(), registration.features())));
-        return ByteBuffer.allocate(1 + 2 * Long.BYTES + Integer.BYTES + address.length + node.length).put((byte) registration.kept().ordinal())
+                registration.addresses(), registration.rack(), registration.logDirs(), registration.features()), StorageReportCodec.record(registration)));
+        // A controller that does not know the report reads only this and the first record.
+        Kept kept = registration.storage().lost().isEmpty() ? registration.kept() : Kept.LESS;
+        return ByteBuffer.allocate(1 + 2 * Long.BYTES + Integer.BYTES + address.length + node.length).put((byte) kept.ordinal())
                 .putLong(member.id().getMostSignificantBits()).putLong(member.id().getLeastSignificantBits()).putInt(address.length).put(address).put(node).array();
     }
 
@@ -33,8 +35,10 @@ record Arrival(Registration registration, Member member) {
         bytes.get(address);
         byte[] rest = new byte[bytes.remaining()];
         bytes.get(rest);
-        MetadataRecord.NodeRegistered node = (MetadataRecord.NodeRegistered) MetadataBytes.records(rest).getFirst();
-        return new Arrival(new Registration(node.id(), node.incarnation(), node.addresses(), node.rack(), node.logDirs(), node.features(),
-                MetadataBytes.version(rest), kept), new Member(node.id(), id, new String(address, StandardCharsets.UTF_8), false));
+        List<MetadataRecord> records = MetadataBytes.records(rest);
+        MetadataRecord.NodeRegistered node = (MetadataRecord.NodeRegistered) records.getFirst();
+        Registration registration = new Registration(node.id(), node.incarnation(), node.addresses(), node.rack(), node.logDirs(), node.features(),
+                MetadataBytes.version(rest), kept);
+        return new Arrival(StorageReportCodec.with(registration, records), new Member(node.id(), id, new String(address, StandardCharsets.UTF_8), false));
     }
 }

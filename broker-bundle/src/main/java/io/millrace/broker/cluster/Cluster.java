@@ -105,7 +105,10 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
      */
     public void enter(List<String> seeds) {
         try {
+            place.storage().registering(incarnation);
             node.register(this::arrival, seeds);
+            place.storage().registered(incarnation);
+            node.controlling().registered();
             Membership.record(place.quorum());
             Replayed replayed = node.images().endReplay();
             metadata.begin(node.shared(), replayed.agreed().image(), replayed.deleted());
@@ -126,13 +129,14 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
 
     private Arrival arrival(long previousEpoch) {
         return new Arrival(new Registration(place.node(), incarnation, place.clients(), null, place.logDirs().get(), Place.FEATURES, previousEpoch,
-                place.kept().get()), member);
+                place.storage().kept(), place.storage().report()), member);
     }
 
     /** The first one wants to join. What clients do here goes on meanwhile. */
     private synchronized ClusterNode found() {
         if (node == null) {
             Member self = new Member(place.node(), Uuid.randomUuid(), place.peers(), true);
+            place.storage().registering(incarnation);
             metadata.share(records -> {
                 ClusterNode founded = new ClusterNode(place, metadata, this::leaseChanged,
                         (machine, link) -> Quorum.found(place.quorum(), self, MetadataBytes.of(0, records), machine, link));
@@ -144,6 +148,8 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             }, new MetadataRecord.NodeRegistered(place.node(), 1, incarnation, place.clients(), null, place.logDirs().get(), Place.FEATURES),
                     kept.get());
             node.lease().keep();
+            place.storage().registered(incarnation);
+            node.controlling().registered();
             Membership.record(place.quorum());
             LOG.info("this node is not alone any more: others can join cluster {}", place.clusterId());
         }
@@ -224,6 +230,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             case LEAD -> {
                 yield ByteBuffer.allocate(Integer.BYTES).putInt(visiting == null ? 0 : visits().port(question.getInt())).array();
             }
+            case LOG_INFO -> known.describeLogs(question);
             case QUORUM, INTRODUCE, ALIVE -> throw new RefusedException(call + " has no answer");
         };
     }

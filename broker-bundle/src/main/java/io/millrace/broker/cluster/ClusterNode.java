@@ -2,6 +2,7 @@ package io.millrace.broker.cluster;
 
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.LeaseTimes;
+import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.control.UncleanElection;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.ClusterMetadata.Shared;
@@ -17,14 +18,17 @@ import io.millrace.broker.peer.Visit;
 import io.millrace.broker.quorum.Link;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.Quorum;
+import io.millrace.broker.replica.PartitionId;
 import io.millrace.broker.replica.Replicas;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -60,6 +64,7 @@ final class ClusterNode implements AutoCloseable {
     private final AgreedImages images;
     private final Quorum quorum;
     private final Controlling controlling;
+    private final OfflinePartitions offline;
     private final Lease lease;
     private final Replicas replicas;
     private volatile boolean leading;
@@ -78,10 +83,12 @@ final class ClusterNode implements AutoCloseable {
         this.images = new AgreedImages(metadata.follower(), (_, _, leads) -> led(leads));
         this.quorum = opening.open(images, (to, message) -> links.tell(to.address(), Call.QUORUM, message));
         images.changeBy(quorum);
-        this.controlling = new Controlling(self, images, quorum, TIMES, this::isGone,
+        this.offline = new OfflinePartitions(images, this::describeLogs, quorum::isLeading,
                 image -> Boolean.parseBoolean(metadata.settingsBy(image).value(UncleanElection.ENABLE).strip()));
+        this.controlling = new Controlling(self, images, quorum, TIMES, this::isGone, offline::changed);
         this.lease = new Lease(this::beat, TIMES, leaseChanged);
-        this.replicas = new Replicas(self, images, node -> call(node, Hello.Purpose.REPLICATION));
+        this.replicas = new Replicas(self, images, node -> call(node, Hello.Purpose.REPLICATION),
+                () -> metadata.settings().number("log.scrub.bytes.per.second"));
         told = controlling;
         controlling.lead(leading);
     }
@@ -120,7 +127,21 @@ final class ClusterNode implements AutoCloseable {
     }
 
     Shared shared() {
-        return new Shared(images, replicas);
+        return new Shared(images, replicas, offline::electUncleanly);
+    }
+
+    /** The answer to {@link Call#LOG_INFO}. */
+    byte[] describeLogs(ByteBuffer request) {
+        return LogInfoCodec.response(replicas.describe(LogInfoCodec.readRequest(request)));
+    }
+
+    private CompletableFuture<Map<PartitionId, ReplicaLogInfo>> describeLogs(int node, List<PartitionId> partitions) {
+        if (node == self) {
+            return CompletableFuture.completedFuture(replicas.describe(partitions));
+        }
+        return address(node).map(address -> links.ask(address, Call.LOG_INFO, LogInfoCodec.request(partitions), CALL_MILLIS)
+                .orTimeout(2 * CALL_MILLIS, TimeUnit.MILLISECONDS).thenApply(LogInfoCodec::readResponse))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IOException("node " + node + " has no address")));
     }
 
     /** Where a node listens for others. */
@@ -278,6 +299,7 @@ final class ClusterNode implements AutoCloseable {
     public void close() {
         lease.close();
         controlling.close();
+        offline.close();
         replicas.close();
         images.close();
         quorum.close();

@@ -9,9 +9,9 @@ import io.millrace.broker.control.LeaseTimes;
 import io.millrace.broker.control.PreferredLeaders;
 import io.millrace.broker.control.Reassignment;
 import io.millrace.broker.control.Registration;
-import io.millrace.broker.control.UncleanElection;
-import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.control.ReplicaReplacement;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.peer.RefusedException;
 import io.millrace.broker.quorum.Member;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,7 +43,7 @@ final class Controlling implements AutoCloseable {
     private final Quorum quorum;
     private final LeaseTimes times;
     private final Predicate<NodeImage> isGone;
-    private final Predicate<ClusterImage> uncleanByDefault;
+    private final Runnable changed;
     /** Null as long as another node controls. Changed under the monitor, which guards what follows. */
     private volatile Controller controller;
     private Agreed known;
@@ -52,16 +53,20 @@ final class Controlling implements AutoCloseable {
     private long quietSince;
     private final Semaphore signal = new Semaphore(0);
     private volatile boolean wanted;
+    private volatile boolean registered;
     private volatile boolean closed;
 
-    /** @param isGone whether it is sure that a node's process is dead, since nobody listens there; may take a moment */
-    Controlling(int self, AgreedImages images, Quorum quorum, LeaseTimes times, Predicate<NodeImage> isGone, Predicate<ClusterImage> uncleanByDefault) {
+    /**
+     * @param isGone  whether it is sure that a node's process is dead, since nobody listens there; may take a moment
+     * @param changed run when the metadata has changed while this node controls; does not block
+     */
+    Controlling(int self, AgreedImages images, Quorum quorum, LeaseTimes times, Predicate<NodeImage> isGone, Runnable changed) {
         this.self = self;
         this.images = images;
         this.quorum = quorum;
         this.times = times;
         this.isGone = isGone;
-        this.uncleanByDefault = uncleanByDefault;
+        this.changed = changed;
         Thread.ofVirtual().name("controller").start(this::work);
     }
 
@@ -87,9 +92,15 @@ final class Controlling implements AutoCloseable {
         return controller != null && quorum.isLeading();
     }
 
+    /** This node is registered. */
+    void registered() {
+        registered = true;
+    }
+
     /** The connection to a node ended, which may mean that its process did. */
     void lost(NodeImage node) {
-        if (isLeading() && isGone.test(node)) {
+        // After a full outage the leases end together, so that no node leaves an ISR before the others.
+        if (registered && isLeading() && isGone.test(node)) {
             LOG.info("node {} is gone: nobody listens at its address", node.id());
             decide((deciding, _) -> deciding.gone(node.id(), node.epoch()));
         }
@@ -147,7 +158,9 @@ final class Controlling implements AutoCloseable {
     private void grow() {
         Agreed newest = images.agreed();
         if (newest != grown) {
-            decide((deciding, _) -> new Decision(Errors.NONE, UncleanElection.configured(deciding.image(), uncleanByDefault.test(deciding.image()))));
+            changed.run();
+            decide((deciding, _) -> new Decision(Errors.NONE, MetadataVersion.upgrade(deciding.image())));
+            decide((deciding, _) -> new Decision(Errors.NONE, ReplicaReplacement.next(deciding.image())));
             decide((deciding, _) -> new Decision(Errors.NONE, Growth.next(deciding.image())));
             decide((deciding, _) -> new Decision(Errors.NONE, Reassignment.completed(deciding.image())));
             // A change that came during these decisions has not been looked at.
@@ -164,9 +177,17 @@ final class Controlling implements AutoCloseable {
     /** @return the epoch of the registration */
     long register(Registration asked, Member member) throws IOException {
         checkAddress(asked);
-        Errors error = decide((deciding, now) -> deciding.register(asked, now));
+        AtomicBoolean restored = new AtomicBoolean();
+        Errors error = decide((deciding, now) -> {
+            restored.set(deciding.isRestored(asked));
+            return deciding.register(asked, now);
+        });
         if (error != Errors.NONE) {
             throw refused(error, asked.node());
+        }
+        if (restored.get()) {
+            LOG.warn("the data directory of node {} is older than its last start, as after a restore: its replicas will not lead before they have caught up,"
+                    + " and partitions that only it has lack the records written since", asked.node());
         }
         admit(member);
         return images.image().nodes().node(asked.node()).map(NodeImage::epoch).orElse(-1L);
@@ -210,6 +231,8 @@ final class Controlling implements AutoCloseable {
     private static IOException refused(Errors error, int node) {
         return new RefusedException(switch (error) {
             case DUPLICATE_BROKER_REGISTRATION -> "another process runs as node " + node + "; leave node.id out to get a free number, or stop that process";
+            case UNSUPPORTED_VERSION -> "the cluster's metadata version is higher than the release of node " + node + " supports; run the release of the other nodes";
+            case INVALID_REGISTRATION -> "this data directory was unregistered, and another node is node " + node + " now; start with an empty data directory and --join";
             case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> error.name();
             case NOT_CONTROLLER -> ClusterNode.NOT_CONTROLLER;
             default -> error.message();
@@ -253,7 +276,9 @@ final class Controlling implements AutoCloseable {
 
     private static void tell(List<MetadataRecord> records) {
         for (MetadataRecord record : records) {
-            if (record instanceof MetadataRecord.NodeFenced fenced) {
+            if (record instanceof MetadataRecord.MetadataVersionSet set) {
+                LOG.info("all nodes support metadata version {}, so it is in force; nodes of earlier releases can no longer join", set.version());
+            } else if (record instanceof MetadataRecord.NodeFenced fenced) {
                 LOG.info("node {} {}", fenced.id(), fenced.fenced() ? "has no lease any more: others lead what it led" : "is there");
             }
         }

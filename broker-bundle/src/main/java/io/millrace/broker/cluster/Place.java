@@ -1,6 +1,6 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metadata.NodeImage.Address;
 import io.millrace.broker.peer.Recognition;
 import java.nio.file.Path;
@@ -16,14 +16,14 @@ import org.apache.kafka.common.Uuid;
  * @param clients where clients reach it, by listener
  * @param peers   {@code host:port} where other nodes do
  * @param logDirs ids of its log folders, which are there when it has a log
- * @param kept    what it still has of what it had when it ran last
+ * @param storage what it still has of what it had when it ran last
  * @param recognition by which nodes know each other
  */
-public record Place(String clusterId, int node, Path quorum, List<Address> clients, String peers, Supplier<List<Uuid>> logDirs, Supplier<Kept> kept,
+public record Place(String clusterId, int node, Path quorum, List<Address> clients, String peers, Supplier<List<Uuid>> logDirs, StorageEvidence storage,
         Recognition recognition) {
 
     /** Highest level of each feature that this release knows. */
-    static final Map<String, Short> FEATURES = Map.of();
+    static final Map<String, Short> FEATURES = Map.of(MetadataVersion.FEATURE, MetadataVersion.LATEST);
 
     public Place {
         clients = List.copyOf(clients);

@@ -2,26 +2,37 @@ package io.millrace.broker.cluster;
 
 import io.millrace.broker.control.Registration.Kept;
 import io.millrace.broker.log.file.DurableFile;
+import io.millrace.broker.log.file.OffsetCheckpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Marker files for what log recovery found and the controller does not know yet. Recovery repairs the logs, so a node
- * that restarts before it has registered would otherwise report complete logs and could be elected leader. The files
- * are empty, so that they can be created on a full disk.
+ * that restarts before it has registered would otherwise report complete logs and could be elected leader. Those for
+ * the whole node are empty, so that they can be created on a full disk.
  */
 public final class UnreportedLoss {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnreportedLoss.class);
 
     private final Path directory;
     private final Path lostRecords;
     private final Path uncleanShutdown;
+    private final OffsetCheckpoint lostPartitions;
 
     public UnreportedLoss(Path directory) {
         this.directory = directory;
         this.lostRecords = directory.resolve("unreported-lost-records");
         this.uncleanShutdown = directory.resolve("unreported-unclean-shutdown");
+        this.lostPartitions = new OffsetCheckpoint(directory.resolve("unreported-lost-partitions"));
     }
 
     /** @return the worst of {@code found} and of what earlier starts found since the last {@link #reported} */
@@ -38,10 +49,34 @@ public final class UnreportedLoss {
         return Files.exists(lostRecords) ? Kept.LESS : Files.exists(uncleanShutdown) ? Kept.DURABLE : Kept.ALL;
     }
 
+    /**
+     * If the list cannot be stored, all partitions count as lost.
+     *
+     * @return the partitions that lack records: these, and those of earlier starts since the last {@link #reported}
+     */
+    public Set<TopicPartition> record(Set<TopicPartition> found) {
+        Map<TopicPartition, Long> all = new HashMap<>();
+        try {
+            all.putAll(lostPartitions.read());
+            if (all.isEmpty() && Files.exists(lostPartitions.file())) {
+                throw new IOException("it is corrupt");
+            }
+            if (!all.keySet().containsAll(found)) {
+                found.forEach(partition -> all.put(partition, 0L));
+                lostPartitions.write(all);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot update {}, so all partitions count as incomplete: {}", lostPartitions.file(), e.toString());
+            record(Kept.LESS);
+        }
+        return Set.copyOf(all.keySet());
+    }
+
     /** The node's registration is committed. */
     public void reported() {
         try {
             boolean lost = Files.deleteIfExists(lostRecords);
+            lost |= Files.deleteIfExists(lostPartitions.file());
             if (Files.deleteIfExists(uncleanShutdown) || lost) {
                 DurableFile.syncFolder(directory);
             }

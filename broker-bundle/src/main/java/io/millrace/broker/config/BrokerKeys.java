@@ -23,7 +23,7 @@ public final class BrokerKeys {
             "max.connection.creation.rate", "listener.name.plaintext.max.connections", "listener.name.plaintext.max.connection.creation.rate",
             "producer.id.expiration.ms", "log.cleaner.threads", "log.cleaner.backoff.ms", "log.cleaner.dedupe.buffer.size", "log.cleaner.io.buffer.load.factor",
             "log.cleaner.io.buffer.size", "log.cleaner.io.max.bytes.per.second", "transaction.partition.verification.enable",
-            "replica.alter.log.dirs.io.max.bytes.per.second", "cordoned.log.dirs",
+            "replica.alter.log.dirs.io.max.bytes.per.second", "log.scrub.bytes.per.second", "cordoned.log.dirs",
             // Tools set them for a reassignment and remove them after it.
             "leader.replication.throttled.rate", "follower.replication.throttled.rate");
 
@@ -51,6 +51,7 @@ public final class BrokerKeys {
             Map.entry("producer.id.expiration.ms", Allowed.atLeast(1)),
             Map.entry("leader.replication.throttled.rate", Allowed.atLeast(0)),
             Map.entry("follower.replication.throttled.rate", Allowed.atLeast(0)),
+            Map.entry("log.scrub.bytes.per.second", Allowed.atLeast(0)),
             Map.entry("replica.alter.log.dirs.io.max.bytes.per.second", Allowed.atLeast(1)));
 
     private static final Map<String, ConfigKey> KEYS = load();

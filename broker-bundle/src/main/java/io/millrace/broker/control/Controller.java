@@ -1,19 +1,20 @@
 package io.millrace.broker.control;
 
-import io.millrace.broker.control.Registration.Kept;
 import io.millrace.broker.metadata.ClusterImage;
-import io.millrace.broker.metadata.ClusterNodes;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.Replication;
 import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
+import java.util.Set;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -30,6 +31,12 @@ public final class Controller {
     private final long firstIndex;
     /** Index of the metadata that fenced a node. Until the node knows that, it may think that it leads what others lead by now. */
     private final Map<Integer, Long> fencedAt = new HashMap<>();
+    /** Nodes from which this controller has had a heartbeat. */
+    private final Set<Integer> heard = new HashSet<>();
+    /** Nodes that have asked to register while the image still shows their former process as running. */
+    private final Set<Integer> restarting = new HashSet<>();
+    /** Processes that registrations have named as earlier ones. A request of one of them is a late message. */
+    private final Set<Uuid> predecessors = new HashSet<>();
     private ClusterImage image;
     private Leases leases;
 
@@ -52,6 +59,7 @@ public final class Controller {
             }
         }
         leases = leases.of(next.nodes().live());
+        restarting.retainAll(next.nodes().live());
         image = next;
     }
 
@@ -89,6 +97,8 @@ public final class Controller {
         if (node.epoch() != beat.epoch()) {
             return Decision.refused(Errors.STALE_BROKER_EPOCH);
         }
+        heard.add(beat.node());
+        restarting.remove(beat.node());
         if (!node.fenced()) {
             leases = leases.renewed(beat.node(), now);
             return Decision.done(List.of());
@@ -104,9 +114,10 @@ public final class Controller {
     }
 
     /**
-     * A node comes, fenced, under a new epoch. What it led others lead, and if it lost records it is no more among those that have all.
+     * A node comes, fenced, under a new epoch. What it led others lead, and {@link RestartedNode} decides where it may lead again.
      *
-     * @return with the error {@code DUPLICATE_BROKER_REGISTRATION} if another process has that id and a lease
+     * @return with the error {@code DUPLICATE_BROKER_REGISTRATION} if another process has that id and a lease, {@code UNSUPPORTED_VERSION} if its release
+     *         is too old, {@code INVALID_REGISTRATION} if it has been replaced, {@code NOT_CONTROLLER} if it is to ask again
      */
     public Decision register(Registration asked, long now) {
         NodeImage before = image.nodes().node(asked.node()).orElse(null);
@@ -114,35 +125,57 @@ public final class Controller {
             // It did not hear the answer.
             return Decision.done(List.of());
         }
+        if (predecessors.contains(asked.incarnation())) {
+            return Decision.refused(Errors.STALE_BROKER_EPOCH);
+        }
+        if (MetadataVersion.supportedBy(asked.features()) < image.nodes().metadataVersion()) {
+            return Decision.refused(Errors.UNSUPPORTED_VERSION);
+        }
+        if (NodeRemoval.isReplaced(image, asked)) {
+            return Decision.refused(Errors.INVALID_REGISTRATION);
+        }
         // A folder is used by one process at a time, so who knows the last epoch comes after the one that had it. Anybody else may be a second node of
         // that id, or a message of a process that is no more: while there is a lease, somebody may lead by it.
         boolean isSuccessor = before == null || before.epoch() == asked.previousEpoch();
         if (!isSuccessor && leases.isValid(asked.node(), now)) {
             return Decision.refused(Errors.DUPLICATE_BROKER_REGISTRATION);
         }
-        boolean hasLess = asked.kept() == Kept.LESS || before != null && !asked.logDirs().containsAll(before.logDirs());
         List<MetadataRecord> records = new ArrayList<>();
+        if (image.nodes().isLive(asked.node())) {
+            restarting.add(asked.node());
+            // After a full outage the image shows all nodes as running. Removed from the ISR one by one, the first would count as lacking what the
+            // others might have committed; fenced together, all of them stay eligible.
+            if (!image.nodes().live().stream().allMatch(node -> heard.contains(node) || restarting.contains(node))) {
+                return Decision.refused(Errors.NOT_CONTROLLER);
+            }
+            records.addAll(fenced(image.nodes().live().stream().filter(restarting::contains).toList()));
+        }
+        asked.storage().incarnations().stream().filter(id -> !id.equals(asked.incarnation())).forEach(predecessors::add);
+        ClusterImage stopped = image.with(records);
         records.add(new MetadataRecord.NodeRegistered(asked.node(), image.nodes().lastEpoch() + 1, asked.incarnation(), asked.addresses(), asked.rack(),
                 asked.logDirs(), asked.features()));
+        RestartedNode restarted = new RestartedNode(image, asked);
         for (TopicImage topic : image.topics()) {
-            boolean lost = hasLess || asked.kept() == Kept.DURABLE && Boolean.parseBoolean(topic.config().get("write.caching"));
-            settle(topic, liveBut(asked.node()), lost ? (election, state) -> election.lost(state, asked.node()) : Election::settled, records);
+            for (int index = 0; index < topic.partitions(); index++) {
+                PartitionState state = stopped.partition(topic, index);
+                Election election = new Election(stopped.nodes()::isLive, Replication.minIsr(image, topic, state.established()));
+                PartitionState next = restarted.apply(election, topic, index, state);
+                if (!next.equals(state)) {
+                    records.add(new MetadataRecord.PartitionSet(topic.id(), index, next));
+                }
+            }
         }
         return Decision.done(records);
+    }
+
+    /** Whether the node's data directory is older than its last registration, as after a restore from a backup. */
+    public boolean isRestored(Registration asked) {
+        return new RestartedNode(image, asked).isRestored();
     }
 
     /** A leader asks for another ISR. */
     public Decision alter(IsrWish wish) {
         return IsrChange.decide(image, wish);
-    }
-
-    /**
-     * Somebody would rather lose records than wait: of a partition without a leader any replica that is there may lead.
-     *
-     * @return without records if there is a leader, or nobody to lead
-     */
-    public Decision electUncleanly(TopicImage topic, int partition) {
-        return Decision.done(UncleanElection.of(image, topic, partition));
     }
 
     private List<MetadataRecord> fenced(List<Integer> gone) {
@@ -154,24 +187,17 @@ public final class Controller {
         return records;
     }
 
-    private IntPredicate liveBut(int node) {
-        ClusterNodes nodes = image.nodes();
-        return id -> id != node && nodes.isLive(id);
-    }
-
     private List<MetadataRecord> settled(IntPredicate live) {
         List<MetadataRecord> records = new ArrayList<>();
-        image.topics().forEach(topic -> settle(topic, live, Election::settled, records));
-        return records;
-    }
-
-    private void settle(TopicImage topic, IntPredicate live, BiFunction<Election, PartitionState, PartitionState> change, List<MetadataRecord> records) {
-        for (int partition = 0; partition < topic.partitions(); partition++) {
-            PartitionState state = image.partition(topic, partition);
-            PartitionState next = change.apply(new Election(live, Replication.minIsr(image, topic, state.established())), state);
-            if (!next.equals(state)) {
-                records.add(new MetadataRecord.PartitionSet(topic.id(), partition, next));
+        for (TopicImage topic : image.topics()) {
+            for (int partition = 0; partition < topic.partitions(); partition++) {
+                PartitionState state = image.partition(topic, partition);
+                PartitionState next = new Election(live, Replication.minIsr(image, topic, state.established())).settled(state);
+                if (!next.equals(state)) {
+                    records.add(new MetadataRecord.PartitionSet(topic.id(), partition, next));
+                }
             }
         }
+        return records;
     }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * Who leads a partition and who is in sync, by who is there. A leader has every acknowledged record: it comes from the ISR, or else from those that
@@ -34,17 +35,22 @@ record Election(IntPredicate live, int minIsr) {
         return state.withIsr(inSync, eligible(complete(state), inSync));
     }
 
-    /** Takes any replica that is there, if none that has everything is: acknowledged records may be lost, so somebody must have wished it. */
-    PartitionState unclean(PartitionState state) {
-        PartitionState clean = settled(state);
-        return clean.hasLeader() ? clean
-                : first(clean, clean.replicas()).map(leader -> clean.ledBy(leader, List.of(leader), List.of())).orElse(clean);
-    }
-
     /** As {@link #settled}, when that node does not have any more what it had. */
     PartitionState lost(PartitionState state, int node) {
-        boolean had = state.isr().contains(node) || state.elr().contains(node);
-        return settled(had ? state.withIsr(without(state.isr(), node), without(state.elr(), node)) : state);
+        boolean had = state.presumedComplete().contains(node);
+        return settled(had ? ineligible(state, node).withLastKnownElr(without(state.lastKnownElr(), node)) : state);
+    }
+
+    /** As {@link #settled}, when that node may have lost records without noticing it: it moves to the last known ELR. */
+    PartitionState unverified(PartitionState state, int node) {
+        if (!complete(state).contains(node)) {
+            return settled(state);
+        }
+        return settled(ineligible(state, node).withLastKnownElr(Stream.concat(state.lastKnownElr().stream(), Stream.of(node)).toList()));
+    }
+
+    private static PartitionState ineligible(PartitionState state, int node) {
+        return state.withIsr(without(state.isr(), node), without(state.elr(), node));
     }
 
     private static PartitionState changed(PartitionState state, int leader, List<Integer> inSync, List<Integer> eligible) {
@@ -59,10 +65,9 @@ record Election(IntPredicate live, int minIsr) {
         return inSync.size() >= minIsr ? List.of() : complete.stream().filter(node -> !inSync.contains(node)).toList();
     }
 
-    /** Those that have every acknowledged record; an only replica has all that there is, whatever it lost. */
+    /** Those that have every acknowledged record. */
     private static List<Integer> complete(PartitionState state) {
-        return state.replicas().size() == 1 ? state.replicas()
-                : state.replicas().stream().filter(node -> state.isr().contains(node) || state.elr().contains(node)).toList();
+        return state.replicas().stream().filter(node -> state.isr().contains(node) || state.elr().contains(node)).toList();
     }
 
     private Optional<Integer> first(PartitionState state, List<Integer> among) {

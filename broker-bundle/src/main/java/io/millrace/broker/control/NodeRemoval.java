@@ -2,71 +2,72 @@ package io.millrace.broker.control;
 
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.metadata.PartitionState;
-import io.millrace.broker.metadata.Placement;
 import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** A node is gone for good: its place is free for another one. */
 public final class NodeRemoval {
 
+    /** Kind of the shared values that name the log directories of unregistered nodes. */
+    private static final String REMOVED_DIRECTORY = "removed-log-directory";
+    private static final byte[] PRESENT = {};
+
     private NodeRemoval() {
     }
 
     /**
      * @throws BrokerIdNotRegisteredException if there is no such node
-     * @throws InvalidRequestException        if it runs, is the only one that has some partition, or a replication factor would fall
+     * @throws InvalidRequestException        if it runs, or is the last one known to have all records of a partition
      */
     public static List<MetadataRecord> of(ClusterImage image, int node) {
-        if (image.nodes().node(node).isEmpty()) {
-            throw new BrokerIdNotRegisteredException("there is no node " + node);
-        }
-        if (image.nodes().isLive(node)) {
+        NodeImage removed = image.nodes().node(node).orElseThrow(() -> new BrokerIdNotRegisteredException("there is no node " + node));
+        if (!removed.fenced()) {
             throw new InvalidRequestException("node " + node + " is running; stop it first");
         }
         List<MetadataRecord> records = new ArrayList<>();
-        Placement placement = Placement.of(image);
         for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = image.partition(topic, index);
                 if (state.replicas().contains(node)) {
-                    String partition = topic.name() + "-" + index;
-                    PartitionState next = without(state, node, partition);
-                    // Growth restores the replicas of the other topics, also when the next node comes later.
-                    if (!image.followsNodes(topic) && Reassignment.factor(next) < Reassignment.factor(state)) {
-                        next = replaced(next, Reassignment.factor(state), placement, partition);
-                    }
-                    records.add(new MetadataRecord.PartitionSet(topic.id(), index, next));
+                    requireOtherCopy(state, node, topic.name() + "-" + index);
+                    boolean hasSpareNode = !state.replicas().containsAll(image.nodes().live());
+                    // Without a requested replication factor the replicas follow the number of nodes, and Growth restores them.
+                    records.add(new MetadataRecord.PartitionSet(topic.id(), index, without(state, node, hasSpareNode || !image.followsNodes(topic))));
                 }
             }
         }
+        removed.logDirs().forEach(id -> records.add(new MetadataRecord.ValueSet(REMOVED_DIRECTORY, id.toString(), PRESENT)));
         records.add(new MetadataRecord.NodeRemoved(node));
         return records;
     }
 
-    private static PartitionState without(PartitionState state, int node, String partition) {
-        List<Integer> replicas = but(state.replicas(), node);
-        if (!state.hasLeader() || replicas.isEmpty()) {
-            throw new InvalidRequestException("node " + node + " has records of " + partition + " that no other node has; start it, or delete the topic");
-        }
-        return new PartitionState(replicas, but(state.adding(), node), but(state.removing(), node), but(state.isr(), node), but(state.elr(), node), state.leader(),
-                state.leaderEpoch(), state.partitionEpoch() + 1);
+    /** Whether the disk of an unregistered node comes back under an id that another node has by now. */
+    static boolean isReplaced(ClusterImage image, Registration asked) {
+        List<Uuid> current = image.nodes().node(asked.node()).map(NodeImage::logDirs).orElse(asked.logDirs());
+        return asked.logDirs().stream().noneMatch(current::contains)
+                && asked.logDirs().stream().anyMatch(id -> image.values().of(REMOVED_DIRECTORY).containsKey(id.toString()));
     }
 
-    /** Starts to copy the partition to another node, so that the requested replication factor holds. */
-    private static PartitionState replaced(PartitionState state, int factor, Placement placement, String partition) {
-        List<Integer> staying = state.replicas().stream().filter(node -> !state.removing().contains(node)).toList();
-        List<Integer> target = placement.grown(staying.isEmpty() ? List.of(state.leader()) : staying, factor);
-        if (target.size() < factor) {
-            throw new InvalidRequestException(partition + " has replication factor " + factor + ", and no other running node can take this replica;"
-                    + " add a node first, or reassign the partition to fewer replicas");
+    private static void requireOtherCopy(PartitionState state, int node, String partition) {
+        if (state.replicas().size() == 1) {
+            throw new InvalidRequestException("node " + node + " has records of " + partition + " that no other node has; start it, or delete the topic");
         }
-        List<Integer> current = state.replicas().stream()
-                .filter(node -> !state.adding().contains(node) || state.isr().contains(node) || state.elr().contains(node)).toList();
-        return Reassignment.begin(state, current, target);
+        if (state.presumedComplete().equals(List.of(node))) {
+            throw new InvalidRequestException("node " + node + " may have records of " + partition + " that no other node has; start it, or give those"
+                    + " records up with 'millrace cluster elect --unclean'");
+        }
+    }
+
+    /** @param replaced whether the id stays in the assignment, for {@link ReplicaReplacement} */
+    private static PartitionState without(PartitionState state, int node, boolean replaced) {
+        PartitionState ineligible = state.withIsr(but(state.isr(), node), but(state.elr(), node)).withLastKnownElr(but(state.lastKnownElr(), node));
+        return replaced ? ineligible : ineligible.withReplicas(but(state.replicas(), node), but(state.adding(), node), but(state.removing(), node));
     }
 
     private static List<Integer> but(List<Integer> nodes, int gone) {

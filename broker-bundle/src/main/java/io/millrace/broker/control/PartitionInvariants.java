@@ -19,8 +19,9 @@ import org.apache.kafka.common.Uuid;
  * <ol>
  *   <li>The leader epoch rises when a replica is removed. That replica deletes its log, so the progress that it
  *       reported must not count if it is added again.
- *   <li>The ELR is empty when the ISR is large enough to acknowledge records, because its members will lack those
- *       (KIP-966). That size also changes with {@code min.insync.replicas} and with the number of replicas.
+ *   <li>The ELR and the last known ELR are empty when the ISR is large enough to acknowledge records, because their
+ *       members will lack those (KIP-966). That size also changes with {@code min.insync.replicas} and with the
+ *       number of replicas.
  * </ol>
  */
 public final class PartitionInvariants {
@@ -52,11 +53,18 @@ public final class PartitionInvariants {
     }
 
     private static PartitionState enforce(PartitionState previous, PartitionState proposed, int minIsr) {
-        List<Integer> elr = proposed.isr().size() >= minIsr ? List.of() : proposed.elr();
-        if (!proposed.replicas().containsAll(previous.replicas()) && proposed.leaderEpoch() == previous.leaderEpoch()) {
-            return proposed.ledBy(proposed.leader(), proposed.isr(), elr);
+        PartitionState next = proposed;
+        if (next.isr().size() >= minIsr && hasElr(next)) {
+            next = next.withIsr(next.isr(), List.of()).withLastKnownElr(List.of());
         }
-        return elr.equals(proposed.elr()) ? proposed : proposed.withIsr(proposed.isr(), elr);
+        if (!next.replicas().containsAll(previous.replicas()) && next.leaderEpoch() == previous.leaderEpoch()) {
+            next = next.ledBy(next.leader(), next.isr(), next.elr());
+        }
+        return next;
+    }
+
+    private static boolean hasElr(PartitionState state) {
+        return !state.elr().isEmpty() || !state.lastKnownElr().isEmpty();
     }
 
     /** Existing partitions for which the records may break a rule; a new one has no ELR and no former replicas. */
@@ -67,7 +75,7 @@ public final class PartitionInvariants {
                 case PartitionSet set -> {
                     Partition partition = new Partition(set.topic(), set.index());
                     state(before, partition)
-                            .filter(previous -> !set.state().elr().isEmpty()
+                            .filter(previous -> hasElr(set.state())
                                     || !set.state().replicas().containsAll(previous.replicas()))
                             .ifPresent(_ -> affected.add(partition));
                 }
@@ -83,7 +91,7 @@ public final class PartitionInvariants {
 
     private static void addThoseWithElr(ClusterImage image, TopicImage topic, Set<Partition> partitions) {
         for (int index = 0; index < topic.partitions(); index++) {
-            if (!image.partition(topic, index).elr().isEmpty()) {
+            if (hasElr(image.partition(topic, index))) {
                 partitions.add(new Partition(topic.id(), index));
             }
         }

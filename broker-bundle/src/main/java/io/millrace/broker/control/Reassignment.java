@@ -35,8 +35,7 @@ public final class Reassignment {
         List<Integer> adding = target.stream().filter(node -> !current.contains(node)).toList();
         List<Integer> removing = current.stream().filter(node -> !target.contains(node)).toList();
         List<Integer> all = Stream.concat(target.stream(), removing.stream()).toList();
-        return new PartitionState(all, adding, removing, state.isr().stream().filter(all::contains).toList(), state.elr().stream().filter(all::contains).toList(),
-                state.leader(), state.leaderEpoch(), state.partitionEpoch() + 1);
+        return state.withReplicas(all, adding, removing);
     }
 
     public static boolean isUnderWay(PartitionState state) {
@@ -55,9 +54,10 @@ public final class Reassignment {
     public static PartitionState cancelled(ClusterImage image, TopicImage topic, int index) {
         PartitionState state = image.partition(topic, index);
         List<Integer> original = state.replicas().stream().filter(node -> !state.adding().contains(node)).toList();
-        List<Integer> complete = Stream.concat(state.isr().stream(), state.elr().stream()).toList();
+        List<Integer> complete = state.presumedComplete();
         boolean needed = state.adding().contains(state.leader())
-                || original.stream().filter(complete::contains).count() < Replication.minIsr(image, topic, original.size());
+                || original.stream().filter(node -> state.isr().contains(node) || state.elr().contains(node)).count()
+                        < Replication.minIsr(image, topic, original.size());
         // If no replica is known to be complete, any may have the most.
         List<Integer> stay = state.replicas().stream()
                 .filter(node -> original.contains(node) || needed && (complete.isEmpty() || complete.contains(node))).toList();
@@ -90,12 +90,7 @@ public final class Reassignment {
         }
         boolean stays = stay.contains(state.leader());
         int leader = stays ? state.leader() : stay.stream().filter(inSync::contains).filter(image::isLive).findFirst().orElse(PartitionState.NO_LEADER);
-        return leader == PartitionState.NO_LEADER ? Optional.empty()
-                : Optional.of(only(state, stay, leader, stays ? state.leaderEpoch() : state.leaderEpoch() + 1));
-    }
-
-    private static PartitionState only(PartitionState state, List<Integer> stay, int leader, int leaderEpoch) {
-        return new PartitionState(stay, List.of(), List.of(), state.isr().stream().filter(stay::contains).toList(),
-                state.elr().stream().filter(stay::contains).toList(), leader, leaderEpoch, state.partitionEpoch() + 1);
+        PartitionState done = state.withReplicas(stay, List.of(), List.of());
+        return leader == PartitionState.NO_LEADER ? Optional.empty() : Optional.of(stays ? done : done.ledBy(leader, done.isr(), done.elr()));
     }
 }

@@ -3,43 +3,44 @@ package io.millrace.broker.control;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PartitionState;
-import io.millrace.broker.metadata.Replication;
 import io.millrace.broker.metadata.TopicImage;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** Has any replica that is there lead a partition, since somebody would rather lose records than wait for those that have all. */
+/** Elects the running replica with the longest log, because the user would rather lose records than wait. */
 public final class UncleanElection {
 
     public static final String ENABLE = "unclean.leader.election.enable";
 
-    private UncleanElection() {
+    private UncleanElection() {}
+
+    /** @param byDefault the setting of the controller's node, for topics that have none */
+    public static boolean isEnabled(TopicImage topic, boolean byDefault) {
+        String enabled = topic.config().get(ENABLE);
+        return enabled == null ? byDefault : Boolean.parseBoolean(enabled.strip());
     }
 
     /**
-     * Elects leaders for the offline partitions of topics with {@code unclean.leader.election.enable}.
-     *
-     * @param byDefault the setting of the controller's node, for topics that have none
+     * @param logs of running replicas, by node; replicas that did not describe theirs come last
+     * @return nothing if there is a leader, or no replica is running
      */
-    public static List<MetadataRecord> configured(ClusterImage image, boolean byDefault) {
-        List<MetadataRecord> records = new ArrayList<>();
-        for (TopicImage topic : image.topics()) {
-            String enabled = topic.config().get(ENABLE);
-            if (enabled == null ? byDefault : Boolean.parseBoolean(enabled.strip())) {
-                for (int partition = 0; partition < topic.partitions(); partition++) {
-                    if (!image.partition(topic, partition).hasLeader()) {
-                        records.addAll(of(image, topic, partition));
-                    }
-                }
-            }
+    public static List<MetadataRecord> of(
+            ClusterImage image, TopicImage topic, int index, Map<Integer, ReplicaLogInfo> logs) {
+        PartitionState state = image.partition(topic, index);
+        List<MetadataRecord> clean = UncleanRecovery.of(image, topic, index, logs);
+        if (state.hasLeader() || !clean.isEmpty()) {
+            return clean;
         }
-        return records;
-    }
-
-    /** @return nothing if there is a leader, or nobody to lead */
-    public static List<MetadataRecord> of(ClusterImage image, TopicImage topic, int partition) {
-        PartitionState state = image.partition(topic, partition);
-        PartitionState next = new Election(image.nodes()::isLive, Replication.minIsr(image, topic, state.established())).unclean(state);
-        return next.equals(state) ? List.of() : List.of(new MetadataRecord.PartitionSet(topic.id(), partition, next));
+        Map<Integer, ReplicaLogInfo> current = UncleanRecovery.current(image, state, logs);
+        List<Integer> running = state.replicas().stream().filter(image.nodes()::isLive).toList();
+        Optional<Integer> longest = UncleanRecovery.first(
+                running.stream().filter(current::containsKey).toList(),
+                UncleanRecovery.byLength(current).thenComparing(node -> !current.get(node).damaged()));
+        return longest.or(() -> running.stream().findFirst())
+                .<MetadataRecord>map(leader -> new MetadataRecord.PartitionSet(
+                        topic.id(), index, state.ledBy(leader, List.of(leader), List.of()).withLastKnownElr(List.of())))
+                .stream()
+                .toList();
     }
 }

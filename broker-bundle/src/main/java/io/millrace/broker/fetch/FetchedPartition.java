@@ -97,7 +97,7 @@ final class FetchedPartition implements Runnable {
             if (ofAnyReplica) {
                 log = metadata.replica(partition);
             } else {
-                LedPartition led = metadata.led(partition);
+                LedPartition led = metadata.readable(partition);
                 log = led.log();
                 leaderEpoch = led.leaderEpoch();
                 led.checkEpoch(asked.currentLeaderEpoch());

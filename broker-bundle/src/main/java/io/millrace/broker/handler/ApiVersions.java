@@ -1,10 +1,12 @@
 package io.millrace.broker.handler;
 
+import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.feature.Features;
 import org.apache.kafka.common.feature.SupportedVersionRange;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -24,9 +26,11 @@ final class ApiVersions implements Handler {
 
     private final String clusterId;
     private final int nodeId;
+    private final Supplier<Short> metadataVersion;
     private volatile List<Handler> served = List.of();
 
-    ApiVersions(String clusterId, int nodeId) {
+    ApiVersions(String clusterId, int nodeId, Supplier<Short> metadataVersion) {
+        this.metadataVersion = metadataVersion;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
     }
@@ -56,11 +60,14 @@ final class ApiVersions implements Handler {
         for (Handler handler : served) {
             versions.add(new ApiVersion().setApiKey(handler.api().id).setMinVersion(advertisedMin(handler)).setMaxVersion(handler.maxVersion()));
         }
+        short level = metadataVersion.get();
         return Answer.now(new ApiVersionsResponse.Builder()
                 .setApiVersions(versions)
-                .setSupportedFeatures(Features.supportedFeatures(Map.of(TRANSACTION_VERSION, new SupportedVersionRange((short) 0, TRANSACTIONS_V2))))
-                .setFinalizedFeatures(Map.of(TRANSACTION_VERSION, TRANSACTIONS_V2))
-                .setFinalizedFeaturesEpoch(0)
+                .setSupportedFeatures(Features.supportedFeatures(Map.of(TRANSACTION_VERSION, new SupportedVersionRange((short) 0, TRANSACTIONS_V2),
+                        MetadataVersion.FEATURE, new SupportedVersionRange(MetadataVersion.INITIAL, MetadataVersion.LATEST))))
+                // The builder leaves out a level of 0.
+                .setFinalizedFeatures(Map.of(TRANSACTION_VERSION, TRANSACTIONS_V2, MetadataVersion.FEATURE, level))
+                .setFinalizedFeaturesEpoch(level)
                 // Older clients take a range that begins with 0 for damaged.
                 .setAlterFeatureLevel0(call.version() < 4)
                 .build());

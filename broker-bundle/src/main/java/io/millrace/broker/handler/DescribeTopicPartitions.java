@@ -8,7 +8,6 @@ import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
 import io.millrace.broker.request.Operations;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.apache.kafka.common.acl.AclOperation;
@@ -98,7 +97,7 @@ final class DescribeTopicPartitions implements Handler {
             PartitionState state = partition.state();
             described.partitions().add(new DescribeTopicPartitionsResponsePartition().setPartitionIndex(index).setErrorCode(partition.errorCode())
                     .setLeaderId(state.leader()).setLeaderEpoch(state.leaderEpoch()).setReplicaNodes(state.replicas()).setIsrNodes(state.isr())
-                    .setEligibleLeaderReplicas(state.elr()).setLastKnownElr(List.of()).setOfflineReplicas(partition.offline()));
+                    .setEligibleLeaderReplicas(state.elr()).setLastKnownElr(state.lastKnownElr()).setOfflineReplicas(partition.offline()));
         }
         return described;
     }

@@ -1,7 +1,6 @@
 package io.millrace.broker.handler;
 
 import io.millrace.broker.control.PreferredLeaders;
-import io.millrace.broker.control.UncleanElection;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PartitionState;
@@ -95,14 +94,16 @@ final class ElectLeaders implements Handler {
         if (metadata.image().nodes().isEmpty()) {
             return type == ElectionType.UNCLEAN ? Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE : Errors.PREFERRED_LEADER_NOT_AVAILABLE;
         }
+        if (type == ElectionType.UNCLEAN) {
+            return metadata.electUncleanly(topic, index) ? Errors.NONE : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE;
+        }
         AtomicBoolean elected = new AtomicBoolean();
         metadata.decide(now -> {
-            List<MetadataRecord> records = type == ElectionType.UNCLEAN ? UncleanElection.of(now, topic, index)
-                    : PreferredLeaders.elected(now, now.partition(topic, index)).map(next -> List.<MetadataRecord>of(new MetadataRecord.PartitionSet(topic.id(), index, next)))
-                            .orElse(List.of());
+            List<MetadataRecord> records = PreferredLeaders.elected(now, now.partition(topic, index))
+                    .map(next -> List.<MetadataRecord>of(new MetadataRecord.PartitionSet(topic.id(), index, next))).orElse(List.of());
             elected.set(!records.isEmpty());
             return records;
         });
-        return elected.get() ? Errors.NONE : type == ElectionType.UNCLEAN ? Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE : Errors.PREFERRED_LEADER_NOT_AVAILABLE;
+        return elected.get() ? Errors.NONE : Errors.PREFERRED_LEADER_NOT_AVAILABLE;
     }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.CoordinatorLoadInProgressException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -99,10 +100,10 @@ public final class Handlers implements ServedVersions {
                 new AlterReplicaLogDirs(metadata),
                 new AlterPartitionReassignments(metadata),
                 new ListPartitionReassignments(metadata)));
-        return new Handlers(metadata.clusterId(), metadata.self().id(), handlers, metrics);
+        return new Handlers(metadata.clusterId(), metadata.self().id(), () -> metadata.image().nodes().metadataVersion(), handlers, metrics);
     }
 
-    Handlers(String clusterId, int nodeId, List<Handler> handlers, BrokerMetrics metrics) {
+    Handlers(String clusterId, int nodeId, Supplier<Short> metadataVersion, List<Handler> handlers, BrokerMetrics metrics) {
         this.metrics = metrics;
         Handler[] table = new Handler[ApiKeys.values().length];
         for (Handler handler : handlers) {
@@ -112,7 +113,7 @@ public final class Handlers implements ServedVersions {
             table[handler.api().id] = handler;
         }
         // Answers of itself what is in the table, itself included.
-        ApiVersions versions = new ApiVersions(clusterId, nodeId);
+        ApiVersions versions = new ApiVersions(clusterId, nodeId, metadataVersion);
         table[versions.api().id] = versions;
         versions.advertise(Arrays.stream(table).filter(Objects::nonNull).toList());
         this.byKey = table;

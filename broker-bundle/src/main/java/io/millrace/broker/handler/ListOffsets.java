@@ -82,7 +82,7 @@ final class ListOffsets implements Handler {
             if (asked.timestamp() < 0 && call.version() < SPECIAL_TIMES.getOrDefault(asked.timestamp(), Integer.MAX_VALUE)) {
                 throw new UnsupportedVersionException("version " + call.version() + " does not know the special time " + asked.timestamp());
             }
-            LedPartition led = metadata.led(partition);
+            LedPartition led = metadata.readable(partition);
             led.checkEpoch(asked.currentLeaderEpoch());
             if (asked.timestamp() != ListOffsetsRequest.EARLIEST_TIMESTAMP && !led.log().knowsEnd()) {
                 throw (call.version() < FIRST_OF_UNKNOWN_END ? Errors.LEADER_NOT_AVAILABLE : Errors.OFFSET_NOT_AVAILABLE).exception(

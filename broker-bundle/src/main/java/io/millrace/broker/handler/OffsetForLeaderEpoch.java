@@ -50,7 +50,7 @@ final class OffsetForLeaderEpoch implements Handler {
         EpochEndOffset result = new EpochEndOffset().setPartition(asked.partition());
         try {
             call.check(AclOperation.DESCRIBE, ResourceType.TOPIC, partition.topic());
-            LedPartition led = metadata.led(partition);
+            LedPartition led = metadata.readable(partition);
             led.checkEpoch(asked.currentLeaderEpoch());
             EpochEnd end = end(led, asked.leaderEpoch());
             return result.setLeaderEpoch(end.leaderEpoch()).setEndOffset(end.endOffset());

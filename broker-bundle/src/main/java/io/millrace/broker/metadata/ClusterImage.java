@@ -124,6 +124,7 @@ public final class ClusterImage {
             case MetadataRecord.NodeRemoved removed -> with(nodes.without(removed.id()));
             case MetadataRecord.NodeEpochsCounted counted -> with(nodes.withLastEpoch(counted.last()));
             case MetadataRecord.ProducerIdsTaken taken -> with(nodes.withNextProducerId(taken.next()));
+            case MetadataRecord.MetadataVersionSet set -> with(nodes.withMetadataVersion(set.version()));
             case MetadataRecord.PartitionSet set -> withPartitions(List.of(set));
             case MetadataRecord.ValueSet set -> new ClusterImage(starts, topics, quotas, resources, nodes, partitions, values.with(set));
             case MetadataRecord.ReplicationFixed fixed ->

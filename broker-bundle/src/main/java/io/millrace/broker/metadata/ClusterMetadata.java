@@ -13,6 +13,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,6 +45,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     private final TopicChanges topicChanges;
     private final ConfigChanges configChanges;
     private volatile BooleanSupplier mayLead = () -> true;
+    private volatile BiPredicate<Uuid, Integer> uncleanElection = (_, _) -> false;
 
     private ClusterMetadata(String clusterId, Node self, LogStore store, NodeSettings settings) {
         this.clusterId = clusterId;
@@ -102,8 +104,9 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
      *
      * @param images where changes go from now on
      * @param roles  what the node does with its partitions
+     * @param uncleanElection elects the longest running replica of a topic's partition, and tells whether there was one to elect
      */
-    public record Shared(Images images, ReplicaRoles roles) {
+    public record Shared(Images images, ReplicaRoles roles, BiPredicate<Uuid, Integer> uncleanElection) {
     }
 
     /**
@@ -112,6 +115,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
      * @param deleted topics that the node had and others deleted while it was away
      */
     public void begin(Shared shared, ClusterImage image, Set<Uuid> deleted) {
+        uncleanElection = shared.uncleanElection;
         writer.moveTo(shared.images);
         follower.begin(image, deleted, shared.roles);
     }
@@ -139,6 +143,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
             }
             records.addAll(more);
             Shared shared = sharing.apply(records);
+            uncleanElection = shared.uncleanElection;
             writer.moveTo(shared.images).close();
             follower.take(shared.roles, image());
         });
@@ -222,6 +227,20 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
             throw new NotLeaderOrFollowerException(partition + ": this node does not reach the others, which may have another leader by now");
         }
         return led;
+    }
+
+    /** As {@link #led}, for reads. Those need no lease if no other node has the partition, so that none can have become its leader. */
+    public LedPartition readable(TopicPartition partition) {
+        if (!mayLead.getAsBoolean() && partition(partition).filter(state -> state.replicas().size() == 1).isPresent()) {
+            return leader(partition).orElseThrow(() -> notLed(partition));
+        }
+        return led(partition);
+    }
+
+    /** Blocks until the running replica with the longest log leads the partition. @return false if it has a leader, or no running replica */
+    public boolean electUncleanly(TopicImage topic, int index) {
+        writer.requireQuorum();
+        return uncleanElection.test(topic.id(), index);
     }
 
     /** This node's copy of a partition, whoever leads it. Fails as {@link #led} does if it has none. */

@@ -12,16 +12,18 @@ public final class ClusterNodes {
 
     /** A node that is alone counts from 0, and never comes so far. */
     private static final long FIRST_PRODUCER_ID = 1L << 40;
-    static final ClusterNodes NONE = new ClusterNodes(new TreeMap<>(), 0, FIRST_PRODUCER_ID);
+    static final ClusterNodes NONE = new ClusterNodes(new TreeMap<>(), 0, FIRST_PRODUCER_ID, MetadataVersion.INITIAL);
 
     private final TreeMap<Integer, NodeImage> byId;
     private final long lastEpoch;
     private final long nextProducerId;
+    private final short metadataVersion;
 
-    private ClusterNodes(TreeMap<Integer, NodeImage> byId, long lastEpoch, long nextProducerId) {
+    private ClusterNodes(TreeMap<Integer, NodeImage> byId, long lastEpoch, long nextProducerId, short metadataVersion) {
         this.byId = byId;
         this.lastEpoch = lastEpoch;
         this.nextProducerId = nextProducerId;
+        this.metadataVersion = metadataVersion;
     }
 
     long nextProducerId() {
@@ -29,7 +31,16 @@ public final class ClusterNodes {
     }
 
     ClusterNodes withNextProducerId(long next) {
-        return new ClusterNodes(byId, lastEpoch, Math.max(nextProducerId, next));
+        return new ClusterNodes(byId, lastEpoch, Math.max(nextProducerId, next), metadataVersion);
+    }
+
+    /** @see MetadataVersion */
+    public short metadataVersion() {
+        return metadataVersion;
+    }
+
+    ClusterNodes withMetadataVersion(short version) {
+        return new ClusterNodes(byId, lastEpoch, nextProducerId, version);
     }
 
     public boolean isEmpty() {
@@ -81,17 +92,17 @@ public final class ClusterNodes {
     ClusterNodes without(int id) {
         TreeMap<Integer, NodeImage> fewer = new TreeMap<>(byId);
         fewer.remove(existing(id).id());
-        return new ClusterNodes(fewer, lastEpoch, nextProducerId);
+        return new ClusterNodes(fewer, lastEpoch, nextProducerId, metadataVersion);
     }
 
     ClusterNodes withLastEpoch(long epoch) {
-        return new ClusterNodes(byId, Math.max(lastEpoch, epoch), nextProducerId);
+        return new ClusterNodes(byId, Math.max(lastEpoch, epoch), nextProducerId, metadataVersion);
     }
 
     private ClusterNodes with(NodeImage node) {
         TreeMap<Integer, NodeImage> changed = new TreeMap<>(byId);
         changed.put(node.id(), node);
-        return new ClusterNodes(changed, Math.max(lastEpoch, node.epoch()), nextProducerId);
+        return new ClusterNodes(changed, Math.max(lastEpoch, node.epoch()), nextProducerId, metadataVersion);
     }
 
     private NodeImage existing(int id) {
@@ -100,6 +111,9 @@ public final class ClusterNodes {
 
     List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>();
+        if (metadataVersion > MetadataVersion.INITIAL) {
+            records.add(new MetadataRecord.MetadataVersionSet(metadataVersion));
+        }
         if (lastEpoch > 0) {
             records.add(new MetadataRecord.NodeEpochsCounted(lastEpoch));
         }

@@ -79,6 +79,10 @@ public sealed interface MetadataRecord {
     record ReplicationFixed(Uuid topic) implements MetadataRecord {
     }
 
+    /** Every node supports that {@link MetadataVersion}, so its records may be written from now on. */
+    record MetadataVersionSet(short version) implements MetadataRecord {
+    }
+
     /** The controller decided on a partition; a node that is alone writes none. */
     record PartitionSet(Uuid topic, int index, PartitionState state) implements MetadataRecord {
     }

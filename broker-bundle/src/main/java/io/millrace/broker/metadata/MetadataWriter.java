@@ -53,10 +53,7 @@ final class MetadataWriter implements AutoCloseable {
      * @throws NotControllerException if another node has to be asked
      */
     <R> R change(Function<ClusterImage, R> change) {
-        if (!mayDecide.getAsBoolean()) {
-            throw new NotControllerException("node " + node + " does not agree with the others at the moment, as its disk is full or it does not reach them;"
-                    + " ask another one");
-        }
+        requireQuorum();
         changing.lock();
         try {
             while (true) {
@@ -68,6 +65,14 @@ final class MetadataWriter implements AutoCloseable {
             }
         } finally {
             changing.unlock();
+        }
+    }
+
+    /** @throws NotControllerException if another node has to be asked */
+    void requireQuorum() {
+        if (!mayDecide.getAsBoolean()) {
+            throw new NotControllerException("node " + node + " cannot change the metadata now: it does not reach a majority of the voters, or its disk is full."
+                    + " Ask another node, or start the stopped ones; if a majority is lost for good, see 'millrace cluster recover'");
         }
     }
 

@@ -31,8 +31,11 @@ final class RecordCodec {
     private static final byte NODE_EPOCHS_COUNTED = 43;
     private static final byte PRODUCER_IDS_TAKEN = 44;
     private static final byte VALUE_SET = 45;
+    private static final byte METADATA_VERSION_SET = 46;
     private static final byte PARTITION_SET = 50;
     private static final byte REPLICATION_FIXED = 51;
+    /** A partition state followed by its last known ELR; from {@link MetadataVersion#UNCLEAN_RECOVERY} on. */
+    private static final byte PARTITION_SET_WITH_LAST_KNOWN_ELR = 52;
 
     private RecordCodec() {
     }
@@ -116,10 +119,18 @@ final class RecordCodec {
                 id(out, fixed.topic());
             }
             case MetadataRecord.PartitionSet set -> {
-                type(out, PARTITION_SET);
+                List<Integer> lastKnownElr = set.state().lastKnownElr();
+                type(out, lastKnownElr.isEmpty() ? PARTITION_SET : PARTITION_SET_WITH_LAST_KNOWN_ELR);
                 id(out, set.topic());
                 out.writeInt(set.index());
                 partition(out, set.state());
+                if (!lastKnownElr.isEmpty()) {
+                    nodes(out, lastKnownElr);
+                }
+            }
+            case MetadataRecord.MetadataVersionSet set -> {
+                type(out, METADATA_VERSION_SET);
+                out.writeShort(set.version());
             }
         }
         return bytes.toByteArray();
@@ -147,11 +158,21 @@ final class RecordCodec {
             case NODE_REMOVED -> new MetadataRecord.NodeRemoved(in.readInt());
             case NODE_EPOCHS_COUNTED -> new MetadataRecord.NodeEpochsCounted(in.readLong());
             case PARTITION_SET -> new MetadataRecord.PartitionSet(id(in), in.readInt(), partition(in));
+            case PARTITION_SET_WITH_LAST_KNOWN_ELR -> new MetadataRecord.PartitionSet(id(in), in.readInt(), partition(in).withLastKnownElr(nodes(in)));
+            case METADATA_VERSION_SET -> metadataVersion(in.readShort());
             case PRODUCER_IDS_TAKEN -> new MetadataRecord.ProducerIdsTaken(in.readLong());
             case VALUE_SET -> new MetadataRecord.ValueSet(in.readUTF(), in.readUTF(), value(in));
             case REPLICATION_FIXED -> new MetadataRecord.ReplicationFixed(id(in));
             default -> throw new IOException("record type " + type + " is unknown; it was written by a later release");
         };
+    }
+
+    private static MetadataRecord metadataVersion(short version) throws IOException {
+        if (version > MetadataVersion.LATEST) {
+            throw new IOException("the cluster is at metadata version " + version + ", and this release supports up to " + MetadataVersion.LATEST
+                    + "; it was written by a later release");
+        }
+        return new MetadataRecord.MetadataVersionSet(version);
     }
 
     private static void type(DataOutputStream out, byte type) throws IOException {
@@ -220,10 +241,7 @@ final class RecordCodec {
 
     private static void partition(DataOutputStream out, PartitionState state) throws IOException {
         for (List<Integer> nodes : List.of(state.replicas(), state.adding(), state.removing(), state.isr(), state.elr())) {
-            out.writeInt(nodes.size());
-            for (int node : nodes) {
-                out.writeInt(node);
-            }
+            nodes(out, nodes);
         }
         out.writeInt(state.leader());
         out.writeInt(state.leaderEpoch());
@@ -232,6 +250,13 @@ final class RecordCodec {
 
     private static PartitionState partition(DataInputStream in) throws IOException {
         return new PartitionState(nodes(in), nodes(in), nodes(in), nodes(in), nodes(in), in.readInt(), in.readInt(), in.readInt());
+    }
+
+    private static void nodes(DataOutputStream out, List<Integer> nodes) throws IOException {
+        out.writeInt(nodes.size());
+        for (int node : nodes) {
+            out.writeInt(node);
+        }
     }
 
     private static List<Integer> nodes(DataInputStream in) throws IOException {

@@ -15,7 +15,9 @@ public enum Call {
     /** Where clients in the process of the node that is asked reach a certain node. */
     LEAD(5),
     /** Whether the node hears who asks. */
-    ALIVE(6);
+    ALIVE(6),
+    /** Where the node's logs of some offline partitions end. Asked from metadata version 1 on. */
+    LOG_INFO(7);
 
     private static final Call[] BY_NUMBER = values();
     private final byte number;

@@ -48,8 +48,10 @@ final class Feed {
     private final Leadership.News news = this::isNew;
     /** Those that will be looked at again; each record that is appended meanwhile would have one more thread wait. */
     private final Set<PartitionId> throttled = ConcurrentHashMap.newKeySet();
-    /** Where the follower has something to learn that is not urgent. Of the thread that sends, as the next two. */
+    /** Where the follower has something to learn that is not urgent. Of the thread that sends, as the next three. */
     private final Set<PartitionId> untold = new HashSet<>();
+    /** From where records were sent last. */
+    private final Map<PartitionId, Long> sentFrom = new HashMap<>();
     private long toldAt = now();
     private boolean isTimeToTell;
     /** Guarded by the monitor, as what follows. */
@@ -227,6 +229,7 @@ final class Feed {
                     told(entry.getKey(), answer);
                     parts.add(new Supply.Part(entry.getKey(), position, answer, hasRecords ? records.sizeInBytes() : 0));
                     if (hasRecords) {
+                        verifyIfRefused(entry.getKey(), leadership.log(), position.offset());
                         all.add(records);
                         bytes += records.sizeInBytes();
                         throttle.sent(entry.getKey(), follower.node(), records.sizeInBytes(), now());
@@ -237,6 +240,14 @@ final class Feed {
             }
         }
         return new Prepared(new Supply(sent + 1, parts), all, bytes);
+    }
+
+    /** A follower that asks for the same records again may have found a wrong CRC in them, which this node checks only once after a start. */
+    private void verifyIfRefused(PartitionId partition, PartitionLog log, long offset) {
+        Long before = sentFrom.put(partition, offset);
+        if (before != null && before == offset) {
+            log.replica().verify(offset, MOST_BYTES_OF_ONE);
+        }
     }
 
     private static long now() {

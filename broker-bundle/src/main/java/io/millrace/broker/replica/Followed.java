@@ -2,6 +2,9 @@ package io.millrace.broker.replica;
 
 import io.millrace.broker.log.PartitionLog;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +20,7 @@ final class Followed {
     private final ReplicaLog seen;
     private final int leaderEpoch;
     private volatile long highWatermark;
+    private volatile boolean mayMissTombstones;
 
     Followed(PartitionId id, PartitionLog log, int leaderEpoch, long highWatermark) {
         this.id = id;
@@ -25,6 +29,11 @@ final class Followed {
         this.seen = new Seen(log);
         this.leaderEpoch = leaderEpoch;
         this.highWatermark = highWatermark;
+    }
+
+    /** Whether the log has to be copied from the start if the leader has compacted what follows it; see {@link MissedTombstones}. */
+    void mayMissTombstones(boolean may) {
+        mayMissTombstones = may;
     }
 
     PartitionId id() {
@@ -68,6 +77,7 @@ final class Followed {
             case FollowerStep.Append(long startOffset, boolean journal) -> {
                 awaited = journal;
                 if (records.hasRemaining()) {
+                    requireTombstones(MemoryRecords.readableRecords(records));
                     log.appendAsReplica(MemoryRecords.readableRecords(records), journal);
                 }
                 start = startOffset;
@@ -83,10 +93,18 @@ final class Followed {
         return awaited;
     }
 
+    private void requireTombstones(MemoryRecords next) {
+        if (mayMissTombstones && MissedTombstones.skipOffsets(next, log.endOffset())) {
+            log.replica().markDamaged(log.startOffset());
+            throw new KafkaException("its log is older than delete.retention.ms and the leader has compacted what follows it, so it is copied from the start");
+        }
+    }
+
     private void truncate(long offset) {
         if (offset < highWatermark) {
+            List<Path> copies = log.replica().copyFrom(offset);
             LOG.error("{}: truncating offsets {} to {}, which were below the high watermark: the leader of epoch {} does not have them,"
-                    + " as after an unclean leader election", log.topicPartition(), offset, highWatermark - 1, leaderEpoch);
+                    + " as after an unclean leader election; they are kept in {}", log.topicPartition(), offset, highWatermark - 1, leaderEpoch, copies);
         }
         log.truncateTo(offset);
     }

@@ -77,6 +77,10 @@ public final class LeaderState {
         return assigned.hasEnoughInSync();
     }
 
+    boolean hasOtherInSyncReplica() {
+        return assigned.state().isr().size() > 1;
+    }
+
     /** The image has changed, in the same leader epoch. */
     public void follow(Assigned next, long now) {
         if (next.state().partitionEpoch() > assigned.state().partitionEpoch()) {

@@ -92,6 +92,16 @@ final class Leadership implements Commitment {
     }
 
     @Override
+    public boolean hasOtherInSyncReplica() {
+        lock.lock();
+        try {
+            return state.hasOtherInSyncReplica();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
     public boolean knowsEnd() {
         return knowsEnd;
     }

@@ -4,15 +4,15 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 
 /** A partition as nodes name it to each other: a topic that was deleted and made anew is another one. */
-record PartitionId(Uuid topic, int index) {
+public record PartitionId(Uuid topic, int index) {
 
-    static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
+    public static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
-    void write(ByteBuffer bytes) {
+    public void write(ByteBuffer bytes) {
         bytes.putLong(topic.getMostSignificantBits()).putLong(topic.getLeastSignificantBits()).putInt(index);
     }
 
-    static PartitionId read(ByteBuffer bytes) {
+    public static PartitionId read(ByteBuffer bytes) {
         return new PartitionId(new Uuid(bytes.getLong(), bytes.getLong()), bytes.getInt());
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.broker.replica;
 
+import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.Images;
@@ -10,16 +11,25 @@ import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerStream;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The partitions that this node has together with others: those that it leads, and those that it follows. */
 public final class Replicas implements ReplicaRoles, AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
     /** How long a replica may be behind before it is not in sync any more. */
     private static final long LAG_LIMIT_MILLIS = 10_000;
 
@@ -28,11 +38,20 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     private final IsrWishes wishes;
     private final ReplicationThrottle throttle;
     private final Map<PartitionId, Leadership> leaderships = new ConcurrentHashMap<>();
+    private final ReplicaRepair repair;
+    private final Scrubber scrubber;
+    private final Map<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
+    /** Those of them that other nodes have, too. */
+    private final Map<PartitionId, PartitionLog> replicated = new ConcurrentHashMap<>();
+    /** The logs of partitions without a leader. */
+    private final Map<PartitionId, Supplier<ReplicaLogInfo>> offline = new ConcurrentHashMap<>();
     /** Of whoever tells the roles, as what follows. */
     private final Map<PartitionId, Followed> followed = new HashMap<>();
     private final Map<PartitionId, Following> leaders = new HashMap<>();
     private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
     private final Map<PartitionId, Long> highWatermarks = new HashMap<>();
+    /** Logs that this process has found in sync, or has emptied. */
+    private final Set<PartitionId> current = new HashSet<>();
     private final Map<Integer, Following> byLeader = new ConcurrentHashMap<>();
 
     /** Connects to nodes that this one follows. */
@@ -43,11 +62,14 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         PeerStream call(int node) throws IOException;
     }
 
-    public Replicas(int self, Images images, Caller caller) {
+    /** @param scrubBytesPerSecond how fast the CRCs of stored records are checked in the background; 0 for not at all */
+    public Replicas(int self, Images images, Caller caller, LongSupplier scrubBytesPerSecond) {
         this.self = self;
         this.caller = caller;
         this.throttle = new ReplicationThrottle(self, images::image);
         this.wishes = new IsrWishes(self, images, leaderships::values);
+        this.repair = new ReplicaRepair(self, images, logs.values());
+        this.scrubber = new Scrubber(() -> List.copyOf(replicated.values()), scrubBytesPerSecond);
     }
 
     private static long now() {
@@ -58,6 +80,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     public void lead(PartitionLog log, ClusterImage image, TopicImage topic) {
         PartitionId id = id(log, topic);
         Assigned assigned = Assigned.of(image, topic, id.index());
+        assigned(id, log, image, assigned.state());
         Leadership before = leaderships.get(id);
         if (before != null && before.epoch() == assigned.state().leaderEpoch()) {
             before.follow(assigned);
@@ -65,16 +88,20 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         }
         endLeadership(id);
         unfollow(id);
-        leaderships.put(id, Leadership.begin(self, id, assigned, log, highWatermarks.getOrDefault(id, 0L), LAG_LIMIT_MILLIS, Replicas::now));
+        leaderships.put(id, Leadership.begin(self, id, assigned, log, highWatermark(id, log), LAG_LIMIT_MILLIS, Replicas::now));
     }
 
     @Override
     public void follow(PartitionLog log, ClusterImage image, TopicImage topic) {
         PartitionId id = id(log, topic);
         PartitionState state = image.partition(topic, id.index());
+        assigned(id, log, image, state);
         endLeadership(id);
         Followed before = followed.get(id);
         if (before != null && before.leaderEpoch() == state.leaderEpoch() && state.hasLeader()) {
+            if (current.contains(id)) {
+                before.mayMissTombstones(false);
+            }
             return;
         }
         unfollow(id);
@@ -82,15 +109,93 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
             // Its leader hears nothing of it, and so does without it.
             return;
         }
-        long highWatermark = highWatermarks.getOrDefault(id, log.startOffset());
-        log.follow(highWatermark);
-        if (state.hasLeader()) {
-            Followed next = new Followed(id, log, state.leaderEpoch(), highWatermark);
+        log.follow(highWatermark(id, log));
+        if (!state.hasLeader()) {
+            long known = highWatermark(id, log);
+            // Only what is on stable storage may win an election.
+            log.requestDurable();
+            offline.put(id, () -> log.isOnline() && log.storedOffset() == log.endOffset() ? LogDescription.of(log, state.leaderEpoch(), known) : null);
+        } else if (state.presumedComplete().contains(self) || truncateDamage(id, log)) {
+            Followed next = new Followed(id, log, state.leaderEpoch(), highWatermark(id, log));
+            next.mayMissTombstones(!current.contains(id) && mayHaveMissedTombstones(log));
             Following leader = byLeader.computeIfAbsent(state.leader(), node -> new Following(node, caller));
             followed.put(id, next);
             leaders.put(id, leader);
             leader.add(next);
         }
+    }
+
+    /** What holds whether this node leads or follows. */
+    private void assigned(PartitionId id, PartitionLog log, ClusterImage image, PartitionState state) {
+        offline.remove(id);
+        if (!log.isOnline()) {
+            return;
+        }
+        if (logs.put(id, log) != log) {
+            log.replica().onDamage(repair::wake);
+        }
+        if (state.replicas().size() > 1) {
+            replicated.put(id, log);
+            scrubber.start();
+        } else {
+            replicated.remove(id);
+        }
+        // The place of an unregistered node is filled from the start.
+        log.replica().retainTombstones(state.replicas().stream().anyMatch(node -> !state.isr().contains(node) && image.nodes().node(node).isPresent()));
+        if (state.isr().contains(self)) {
+            current.add(id);
+            log.replica().repaired();
+        }
+        if (ReplicaRepair.isDamaged(log) && state.presumedComplete().contains(self)) {
+            repair.wake();
+        }
+    }
+
+    private long highWatermark(PartitionId id, PartitionLog log) {
+        if (!log.isOnline()) {
+            return 0;
+        }
+        Long known = highWatermarks.get(id);
+        return Math.clamp(known != null ? known : log.replica().checkpointedHighWatermark(), log.startOffset(), log.endOffset());
+    }
+
+    /** Before this node reports to a new leader, which never lowers a follower's progress. @return false if the log cannot follow now */
+    private boolean truncateDamage(PartitionId id, PartitionLog log) {
+        try {
+            if (ReplicaRepair.isDamaged(log)) {
+                log.replica().truncateDamage();
+                current.add(id);
+            }
+            return true;
+        } catch (KafkaException e) {
+            LOG.error("{}: cannot start the repair of this replica, will retry: {}", log.topicPartition(), e.getMessage());
+            repair.wake();
+            return false;
+        }
+    }
+
+    private static boolean mayHaveMissedTombstones(PartitionLog log) {
+        if (!log.config().compacted() || log.endOffset() == log.startOffset()) {
+            return false;
+        }
+        try {
+            long newest = log.maxTimestamp().map(found -> found.timestamp).orElse(0L);
+            return MissedTombstones.mayHaveExpired(newest, Long.parseLong(log.config().get("delete.retention.ms")), System.currentTimeMillis());
+        } catch (KafkaException unreadable) {
+            return true;
+        }
+    }
+
+    /** This node's logs of those partitions that have no leader, as far as it knows. */
+    public Map<PartitionId, ReplicaLogInfo> describe(List<PartitionId> partitions) {
+        Map<PartitionId, ReplicaLogInfo> described = new HashMap<>();
+        for (PartitionId partition : partitions) {
+            ReplicaLogInfo log = offline.getOrDefault(partition, () -> null).get();
+            if (log != null) {
+                described.put(partition, log);
+            }
+        }
+        return described;
     }
 
     @Override
@@ -100,6 +205,10 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
             endLeadership(id);
             unfollow(id);
             highWatermarks.remove(id);
+            logs.remove(id);
+            replicated.remove(id);
+            offline.remove(id);
+            current.remove(id);
         }
     }
 
@@ -136,6 +245,8 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     @Override
     public void close() {
         wishes.close();
+        repair.close();
+        scrubber.close();
         byLeader.values().forEach(Following::close);
     }
 }

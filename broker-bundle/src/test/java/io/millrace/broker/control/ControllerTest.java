@@ -153,7 +153,7 @@ class ControllerTest {
         beat(2, 20);
         assertThat(state().hasLeader()).isFalse();
         assertThat(state().elr()).containsExactly(1);
-        commit(controller.electUncleanly(image.topic(TOPIC).orElseThrow(), 0));
+        commit(Decision.done(UncleanElection.of(image, image.topic(TOPIC).orElseThrow(), 0, Map.of())));
         assertThat(state().leader()).as("somebody wished it").isEqualTo(2);
     }
 
@@ -170,12 +170,16 @@ class ControllerTest {
 
     @Test
     void aSecondProcessOfTheSameIdIsRefusedAsLongAsTheFirstHasALease() {
+        beat(2, 90);
+        beat(3, 90);
         assertThat(commit(controller.register(restarted(1, 11, 11, -1, Kept.ALL), 99))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
         assertThat(commit(controller.register(restarted(1, 11, 11, -1, Kept.ALL), 100))).isEqualTo(Errors.NONE);
     }
 
     @Test
     void whoIsRegisteredAnewLeadsNothingByTheFormerRegistration() {
+        beat(2, 5);
+        beat(3, 5);
         assertThat(commit(controller.register(restarted(1, 11, 1, 1, Kept.ALL), 10))).isEqualTo(Errors.NONE);
         assertThat(state().leader()).isEqualTo(2);
         assertThat(commit(controller.heartbeat(new Heartbeat(1, 1, index), 20))).isEqualTo(Errors.STALE_BROKER_EPOCH);
@@ -215,6 +219,8 @@ class ControllerTest {
         image = image.with(List.of(new MetadataRecord.TopicCreated(single, "single", 1, 0, Map.of()),
                 new MetadataRecord.PartitionSet(single, 0, PartitionState.created(List.of(3)))));
         controller = new Controller(image, index, TIMES, 0);
+        beat(1, 5);
+        beat(2, 5);
         commit(controller.register(restarted(3, 13, 13, 3, Kept.LESS), 10));
         TopicImage topic = image.topic(single).orElseThrow();
         assertThat(image.partition(topic, 0).hasLeader()).isFalse();

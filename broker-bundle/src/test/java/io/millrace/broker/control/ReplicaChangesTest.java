@@ -9,6 +9,7 @@ import io.millrace.broker.metadata.MetadataRecord.NodeFenced;
 import io.millrace.broker.metadata.MetadataRecord.PartitionSet;
 import io.millrace.broker.metadata.MetadataRecord.TopicConfigured;
 import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.Replication;
 import io.millrace.broker.metadata.TopicImage;
 import java.util.List;
 import java.util.Map;
@@ -107,32 +108,41 @@ class ReplicaChangesTest {
     }
 
     @Test
-    void unregisteringANodeKeepsTheRequestedReplicationFactorOrIsRefused() {
+    void theRequestedReplicationFactorOutlivesAnUnregisteredNodeAndIsRestored() {
         given(Map.of(), PartitionState.created(List.of(1, 2, 3), List.of(1, 2)));
         commit(new MetadataRecord.ReplicationFixed(TOPIC), new NodeFenced(3, true), new NodeFenced(4, true));
-        assertThatThrownBy(() -> NodeRemoval.of(image, 3))
-                .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContainingAll("orders-0", "replication factor 3", "add a node");
+        commit(NodeRemoval.of(image, 3));
+        assertThat(ReplicaReplacement.next(image)).isEmpty();
+        assertThat(state().replicas()).containsExactly(1, 2, 3);
+        assertThat(Replication.minIsr(image, topic(), state().established())).isEqualTo(2);
 
         commit(new NodeFenced(4, false));
-        commit(NodeRemoval.of(image, 3));
+        commit(ReplicaReplacement.next(image));
+        assertThat(ReplicaReplacement.next(image)).isEmpty();
+        assertThat(Replication.minIsr(image, topic(), state().established())).isEqualTo(2);
+        commit(new PartitionSet(TOPIC, 0, state().withIsr(List.of(1, 2, 4), NONE)));
+        commit(Reassignment.completed(image));
         assertThat(state().replicas()).containsExactlyInAnyOrder(1, 2, 4);
-        assertThat(state().adding()).containsExactly(4);
     }
 
     @Test
-    void aReplicaOutsideTheIsrLeadsOnlyWhereUncleanElectionsAreEnabled() {
+    void theLastNodeWithAllRecordsIsNotUnregistered() {
         given(Map.of(), new PartitionState(List.of(2, 1), NONE, NONE, NONE, List.of(2), NO_LEADER, 1, 2));
         commit(new NodeFenced(2, true));
-        assertThat(UncleanElection.configured(image, false)).isEmpty();
-        assertThat(UncleanElection.configured(image, true)).hasSize(1);
+        assertThatThrownBy(() -> NodeRemoval.of(image, 2))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContainingAll("orders-0", "millrace cluster elect --unclean");
+    }
+
+    @Test
+    void aTopicsSettingForUncleanElectionsOverridesTheDefault() {
+        given(Map.of(), PartitionState.created(List.of(1, 2)));
+        assertThat(UncleanElection.isEnabled(topic(), false)).isFalse();
+        assertThat(UncleanElection.isEnabled(topic(), true)).isTrue();
 
         commit(new TopicConfigured(TOPIC, Map.of(UncleanElection.ENABLE, "false")));
-        assertThat(UncleanElection.configured(image, true)).isEmpty();
-
+        assertThat(UncleanElection.isEnabled(topic(), true)).isFalse();
         commit(new TopicConfigured(TOPIC, Map.of(UncleanElection.ENABLE, "true")));
-        commit(UncleanElection.configured(image, false));
-        assertThat(state().leader()).isEqualTo(1);
-        assertThat(state().elr()).isEmpty();
+        assertThat(UncleanElection.isEnabled(topic(), false)).isTrue();
     }
 }

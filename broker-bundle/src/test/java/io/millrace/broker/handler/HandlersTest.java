@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class HandlersTest {
 
-    private final Handlers handlers = new Handlers("cluster", 1, List.of(), new BrokerMetrics());
+    private final Handlers handlers = new Handlers("cluster", 1, () -> (short) 0, List.of(), new BrokerMetrics());
 
     private Errors toldOfABrokenDisk(ApiKeys api, ApiMessage message) {
         short version = api.latestVersion();

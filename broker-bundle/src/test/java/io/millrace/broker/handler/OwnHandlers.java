@@ -11,6 +11,6 @@ public final class OwnHandlers {
     }
 
     public static Handlers of(Handler... handlers) {
-        return new Handlers("cluster", 1, List.of(handlers), new BrokerMetrics());
+        return new Handlers("cluster", 1, () -> (short) 0, List.of(handlers), new BrokerMetrics());
     }
 }

@@ -34,6 +34,9 @@ final class AcknowledgedIsKept implements Invariant {
     }
 
     private void check(Machine machine, SimulatedLog log, Told told, int partition) {
+        if (log.hasHole()) {
+            throw new Violation(machine + " may lead partition " + partition + " and has a hole at offset " + log.corruptOffset());
+        }
         Compared before = compared.get(log);
         int from = before != null && before.cuts == log.cuts() ? before.seen : 0;
         int count = told.acknowledgedCount();

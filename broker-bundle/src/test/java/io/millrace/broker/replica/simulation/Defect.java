@@ -43,7 +43,23 @@ enum Defect {
     /** A replica is removed without a new leader epoch, so its late progress report counts when it is added again. */
     REPLICA_REMOVED_IN_SAME_EPOCH,
     /** Cancelling a reassignment removes the new replicas, whoever has the records. */
-    CANCEL_DROPS_NEW_REPLICAS;
+    CANCEL_DROPS_NEW_REPLICAS,
+    /** A replica stays eligible after a crash, although its log may be an older snapshot or cut short. */
+    CRASHED_LOG_TRUSTED,
+    /** A copy of a cleanly stopped node counts as that node, however old it is. */
+    RESTORE_NOT_NOTICED,
+    /** After an unclean shutdown the first running replica leads, not the longest. */
+    LOGS_NOT_COMPARED,
+    /** Nobody is elected when all eligible replicas have crashed. */
+    NO_UNCLEAN_RECOVERY,
+    /** A log with a hole or a corrupt record is never repaired. */
+    DAMAGE_IGNORED,
+    /** A follower truncates its damaged log without leaving the ISR first. */
+    REPAIRED_WHILE_IN_SYNC,
+    /** The metadata version rises as soon as one node supports it. */
+    VERSION_RAISED_EARLY,
+    /** Unregistering a node lowers the replication factor. */
+    UNREGISTER_DROPS_REPLICA;
 
     /** They do harm only when several things go wrong in one order. */
     static final Set<Defect> RARE = EnumSet.of(ANY_PARTITION_EPOCH, ANY_NODE_EPOCH, FORMER_CONTROLLER_GRANTS, LEASE_BEFORE_METADATA);

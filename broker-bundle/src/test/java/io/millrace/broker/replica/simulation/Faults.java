@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** What goes wrong. Each run has some kinds only, so that they do not hide each other. */
 final class Faults {
@@ -108,12 +107,12 @@ final class Faults {
     /** One disk fewer than {@code min.insync.replicas} may be lost at a time (KIP-966), and nothing helps against the loss of all. */
     private boolean isSpare(Machine machine) {
         // An operator may leave a single replica, or a single one in sync, at any time.
-        if (cluster.hasOperator() || cluster.minIsr() < 2 || cluster.machines.stream().anyMatch(other -> other.isNew)) {
+        if (cluster.hasOperator() || cluster.hasDiskFaults() || cluster.minIsr() < 2 || cluster.machines.stream().anyMatch(other -> other.isNew)) {
             return false;
         }
         for (int partition = 0; partition < cluster.partitions(); partition++) {
             PartitionState state = cluster.state(partition);
-            if (Stream.concat(state.isr().stream(), state.elr().stream()).allMatch(node -> node == machine.id)) {
+            if (state.presumedComplete().stream().allMatch(node -> node == machine.id)) {
                 return false;
             }
         }

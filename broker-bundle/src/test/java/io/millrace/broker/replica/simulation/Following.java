@@ -83,7 +83,7 @@ final class Following {
             }
             case FollowerStep.Cut cut -> {
                 cluster.trace(replica.process.machine.id, "cuts %d from %d to %d", replica.partition, log.endOffset(), cut.offset());
-                log.cut(cut.offset(), cluster.defect != Defect.CUT_WITHOUT_MARK);
+                replica.cut(cut.offset(), cluster.defect != Defect.CUT_WITHOUT_MARK);
             }
             case FollowerStep.BeginAt _ -> throw new Violation("no log has lost its beginning");
         }

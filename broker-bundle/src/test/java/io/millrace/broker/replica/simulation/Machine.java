@@ -1,6 +1,7 @@
 package io.millrace.broker.replica.simulation;
 
-import io.millrace.broker.control.Registration.Kept;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
@@ -14,11 +15,12 @@ final class Machine {
     Uuid logDir;
     /** What the data folder knows of the last registration. */
     long epoch = -1;
-    /** The worst since then. */
-    Kept kept = Kept.ALL;
+    DataDirectory directory;
+    /** Whether it runs a release that knows no metadata version. */
+    boolean hasOldRelease;
     /** How much of the metadata it has. */
     int applied;
-    /** Whether its disk was replaced and nobody knows yet. */
+    /** Whether its disk was replaced or has lost records, and nobody knows yet. */
     boolean isNew;
     private long pausedUntil;
     private long slowUntil;
@@ -28,6 +30,7 @@ final class Machine {
         this.id = id;
         this.cluster = cluster;
         this.logDir = cluster.uuid();
+        this.directory = new DataDirectory(partitions);
         this.logs = new SimulatedLog[partitions];
         for (int partition = 0; partition < partitions; partition++) {
             logs[partition] = new SimulatedLog();
@@ -94,6 +97,8 @@ final class Machine {
 
     void start() {
         if (process == null) {
+            hasOldRelease = cluster.startsOldRelease(this);
+            directory.open(logs);
             process = new Process(this);
             cluster.trace(id, "starts with metadata up to %d", applied);
             process.start();
@@ -107,6 +112,38 @@ final class Machine {
             for (SimulatedLog log : logs) {
                 log.recover();
             }
+        }
+    }
+
+    void shutDown() {
+        if (process != null) {
+            kill();
+            cluster.trace(id, "has closed its logs");
+            directory.closeCleanly(logs);
+        }
+    }
+
+    /** A copy of the data directory, whether the node runs or not. */
+    record Backup(Uuid logDir, DataDirectory directory, List<SimulatedLog> logs, long epoch, int applied) {
+    }
+
+    Backup backUp() {
+        cluster.trace(id, "is backed up");
+        List<SimulatedLog> copies = new ArrayList<>();
+        for (SimulatedLog log : logs) {
+            copies.add(new SimulatedLog());
+            copies.getLast().restore(log);
+        }
+        return new Backup(logDir, directory.copy(), copies, epoch, applied);
+    }
+
+    void restore(Backup backup) {
+        logDir = backup.logDir;
+        directory = backup.directory.copy();
+        epoch = backup.epoch;
+        applied = backup.applied;
+        for (int partition = 0; partition < logs.length; partition++) {
+            logs[partition].restore(backup.logs.get(partition));
         }
     }
 
@@ -128,7 +165,9 @@ final class Machine {
         }
         applied = 0;
         isNew = true;
+        directory.closeCleanly(logs);
         if (cluster.defect != Defect.LOSS_NOT_TOLD) {
+            directory = new DataDirectory(logs.length);
             epoch = -1;
             logDir = cluster.uuid();
         }
@@ -137,9 +176,6 @@ final class Machine {
     private void stop() {
         process = null;
         pausedUntil = 0;
-        if (kept == Kept.ALL) {
-            kept = Kept.DURABLE;
-        }
         applied -= Math.min(applied, cluster.random.nextInt(3));
         cluster.touchAll();
     }

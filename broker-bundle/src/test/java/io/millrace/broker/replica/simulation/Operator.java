@@ -35,7 +35,7 @@ final class Operator {
     }
 
     void start() {
-        if (throttled) {
+        if (throttled && !cluster.hasDiskFaults()) {
             // From a single replica, which can fall behind and fail by itself.
             submit((image, topic) -> set(topic, 0, Reassignment.begin(image, topic, 0, List.of(image.partition(topic, 0).leader()))));
             submit((image, _) -> Reassignment.completed(image));
@@ -53,7 +53,7 @@ final class Operator {
     static List<MetadataRecord> enforced(ClusterImage image, List<MetadataRecord> records, Defect defect) {
         boolean configuration = records.getFirst() instanceof MetadataRecord.TopicConfigured;
         if (configuration ? defect == Defect.ELR_OUTLIVES_MIN_ISR : defect == Defect.REPLICA_REMOVED_IN_SAME_EPOCH
-                && records.stream().allMatch(record -> record instanceof PartitionSet set && set.state().elr().isEmpty())) {
+                && records.stream().allMatch(record -> record instanceof PartitionSet set && set.state().elr().isEmpty() && set.state().lastKnownElr().isEmpty())) {
             return records;
         }
         return PartitionInvariants.enforce(image, records);
@@ -65,7 +65,7 @@ final class Operator {
         }
         int index = random.nextInt(cluster.partitions());
         List<Integer> target = someNodes();
-        Map<String, String> config = Map.of(Replication.MIN_ISR, Integer.toString(1 + random.nextInt(3)));
+        Map<String, String> config = Map.of(Replication.MIN_ISR, Integer.toString(Math.max(least(2), 1 + random.nextInt(3))));
         submit(switch (throttled ? 0 : random.nextInt(6)) {
             case 0, 1 -> (image, topic) -> set(topic, index, Reassignment.begin(image, topic, index, target));
             case 2 -> (image, topic) -> cancel(image, topic, index);
@@ -116,7 +116,12 @@ final class Operator {
     private List<Integer> someNodes() {
         List<Integer> nodes = new ArrayList<>(cluster.machines.stream().map(machine -> machine.id).toList());
         Collections.shuffle(nodes, random);
-        return List.copyOf(nodes.subList(0, 1 + random.nextInt(3)));
+        return List.copyOf(nodes.subList(0, Math.max(least(SimulatedCluster.REPLICAS), 1 + random.nextInt(3))));
+    }
+
+    /** Where disks fail, the operator keeps enough replicas for that. */
+    private int least(int withDiskFaults) {
+        return cluster.hasDiskFaults() ? withDiskFaults : 1;
     }
 
     private static List<MetadataRecord> set(TopicImage topic, int index, PartitionState state) {

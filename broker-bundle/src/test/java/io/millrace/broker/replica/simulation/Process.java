@@ -6,6 +6,7 @@ import io.millrace.broker.control.OwnLease;
 import io.millrace.broker.control.Registration;
 import io.millrace.broker.control.Registration.Kept;
 import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metadata.NodeImage;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,9 @@ final class Process {
     private void follow() {
         ClusterImage image = cluster.quorum.image(applied);
         if (isKnownTo(image)) {
+            if (machine.hasOldRelease && image.nodes().metadataVersion() > MetadataVersion.INITIAL) {
+                throw new Violation(machine + " is registered, and its release cannot read metadata version " + image.nodes().metadataVersion());
+            }
             for (Replica replica : replicas) {
                 replica.follow(image);
             }
@@ -98,13 +102,13 @@ final class Process {
     private void beat() {
         long sent = cluster.agenda.now();
         if (epoch == NOT_REGISTERED) {
-            Kept kept = machine.isNew && cluster.defect != Defect.LOSS_NOT_TOLD ? Kept.LESS : machine.kept;
-            Registration registration = new Registration(machine.id, incarnation, List.of(new NodeImage.Address("cluster", "node-" + machine.id, 9094)), null,
-                    List.of(machine.logDir), Map.of(), machine.epoch, kept);
-            ask(there -> there.ask(controller -> controller.register(registration, cluster.agenda.now()), decision -> {
+            Registration registration = registration();
+            ask(there -> there.ask(controller -> controller.register(Wrong.trusted(registration, controller.image(), cluster.defect), cluster.agenda.now()), decision -> {
                 if (decision.error() == Errors.NONE) {
                     long registered = there.epoch(machine.id);
                     reply(there.process, () -> registered(registered));
+                } else if (decision.error() == Errors.UNSUPPORTED_VERSION) {
+                    reply(there.process, this::exit);
                 }
             }));
         } else {
@@ -117,12 +121,27 @@ final class Process {
         in(hasLease() ? LeaseTimes.STANDARD.heartbeat() : 100, this::beat);
     }
 
+    private Registration registration() {
+        List<NodeImage.Address> addresses = List.of(new NodeImage.Address("cluster", "node-" + machine.id, 9094));
+        Kept kept = machine.directory.kept();
+        if (machine.hasOldRelease) {
+            return new Registration(machine.id, incarnation, addresses, null, List.of(machine.logDir), Map.of(), machine.epoch, kept);
+        }
+        return new Registration(machine.id, incarnation, addresses, null, List.of(machine.logDir), Map.of(MetadataVersion.FEATURE, MetadataVersion.LATEST),
+                machine.epoch, kept, machine.directory.report(incarnation));
+    }
+
+    private void exit() {
+        machine.shutDown();
+        cluster.agenda.in(100, machine::start);
+    }
+
     private void registered(long as) {
         if (epoch == NOT_REGISTERED) {
             cluster.trace(machine.id, "is registered with epoch %d", as);
             epoch = as;
             machine.epoch = as;
-            machine.kept = Kept.ALL;
+            machine.directory.registered(incarnation);
             machine.isNew = false;
             follow();
         }
@@ -148,8 +167,10 @@ final class Process {
     }
 
     private void send(Machine to, Consumer<SimulatedController> question) {
+        SimulatedController addressed = to.process == null ? null : to.process.controller;
         cluster.network.send(machine, to, there -> {
-            if (there.controller != null) {
+            // What a dead process has sent does not wait for a later controller.
+            if (there.controller != null && (machine.process == this || there.controller == addressed)) {
                 question.accept(there.controller);
             }
         });

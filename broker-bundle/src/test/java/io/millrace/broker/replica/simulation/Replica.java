@@ -1,11 +1,15 @@
 package io.millrace.broker.replica.simulation;
 
+import io.millrace.broker.control.Decision;
+import io.millrace.broker.control.DiskTrouble;
 import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.replica.Assigned;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The shell of one partition on one node: it leads, or follows, or neither. */
@@ -23,6 +27,10 @@ final class Replica {
     private boolean isReplica = true;
     private Leading leading;
     private Following following;
+    private boolean isOffline;
+    /** Whether this process knows that the log has a corrupt record. */
+    private boolean isDamaged;
+    private long withdrawAt;
     /** Somebody asked while the disk was busy. */
     private boolean again;
     /** Who was not answered when this node last led, and would be forgotten by now. */
@@ -33,6 +41,7 @@ final class Replica {
         this.partition = partition;
         this.cluster = process.cluster;
         this.log = process.machine.logs[partition];
+        this.isDamaged = log.hasHole() && cluster.defect != Defect.DAMAGE_IGNORED;
     }
 
     /** Null unless this node leads the partition, as far as it knows. */
@@ -66,9 +75,12 @@ final class Replica {
         leading = null;
         following = null;
         leaderEpoch = -1;
+        isOffline = false;
+        isDamaged = false;
         if (wasReplica) {
             cluster.trace(process.machine.id, "deletes its log of %d", partition);
             log.clear();
+            process.machine.directory.checkpoint(partition, log);
             cluster.touch(partition);
         }
     }
@@ -81,6 +93,10 @@ final class Replica {
         leading = null;
         following = null;
         int self = process.machine.id;
+        isOffline = !state.hasLeader();
+        if (isOffline) {
+            journal();
+        }
         if (state.leader() == self && next.nodes().isLive(self, process.epoch())) {
             cluster.trace(self, "leads %d in epoch %d from %d on", partition, leaderEpoch, log.endOffset());
             leading = new Leading(this, next, known);
@@ -88,10 +104,44 @@ final class Replica {
                 left.forEach(leading::waitOn);
             }
         } else if (state.hasLeader() && state.leader() != self && state.replicas().contains(self)) {
+            if (isDamaged && !state.presumedComplete().contains(self)) {
+                truncateDamage();
+                known = Math.min(known, log.endOffset());
+            }
             cluster.trace(self, "follows %d in %d in epoch %d with %d records", state.leader(), partition, leaderEpoch, log.endOffset());
             following = new Following(this, cluster.machines.get(state.leader()), leaderEpoch, known);
         }
         cluster.touch(partition);
+    }
+
+    private void truncateDamage() {
+        if (log.isCorrupt()) {
+            cluster.trace(process.machine.id, "truncates its damaged log of %d to %d", partition, log.corruptOffset());
+            cut(log.corruptOffset(), true);
+        }
+        isDamaged = false;
+    }
+
+    void cut(long offset, boolean marked) {
+        log.cut(offset, marked);
+        process.machine.directory.checkpoint(partition, log);
+    }
+
+    /** Empty unless it knows that the partition has no leader. */
+    Optional<ReplicaLogInfo> describe() {
+        return isOffline && log.journaledEnd() == log.endOffset() ? Optional.of(log.describe(leaderEpoch, isDamaged)) : Optional.empty();
+    }
+
+    private void withdraw() {
+        int self = process.machine.id;
+        if (cluster.defect == Defect.REPAIRED_WHILE_IN_SYNC && following != null) {
+            truncateDamage();
+            cluster.touch(partition);
+            return;
+        }
+        withdrawAt = cluster.agenda.now() + 500;
+        process.ask(there -> there.ask(controller -> new Decision(Errors.NONE, process != process.machine.process || !isDamaged ? List.of()
+                : DiskTrouble.damaged(controller.image(), controller.image().topic(SimulatedCluster.TOPIC).orElseThrow(), partition, self)), _ -> { }));
     }
 
     private long highWatermark() {
@@ -112,7 +162,13 @@ final class Replica {
     void tick() {
         if (cluster.random.nextInt(20) == 0) {
             highWatermark();
+            process.machine.directory.checkpoint(partition, log);
             journal();
+            // The scrubber.
+            isDamaged = log.isCorrupt() && cluster.defect != Defect.DAMAGE_IGNORED;
+        }
+        if (isDamaged && leaderEpoch >= 0 && cluster.agenda.now() >= withdrawAt) {
+            withdraw();
         }
         if (leading != null) {
             leading.tick();
@@ -161,6 +217,10 @@ final class Replica {
     List<long[]> read(long offset) {
         List<long[]> records = new ArrayList<>();
         for (long at = offset; at < Math.min(log.endOffset(), offset + RECORDS_AT_ONCE); at++) {
+            if (at == log.corruptOffset()) {
+                isDamaged = cluster.defect != Defect.DAMAGE_IGNORED;
+                break;
+            }
             records.add(new long[] {log.record(at), log.epoch(at)});
         }
         return records;

@@ -18,6 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class SimulatedCluster {
 
     static final String TOPIC = "orders";
+    static final int REPLICAS = 3;
     private static final long TROUBLE_MS = 12_000;
     private static final long RECOVERY_MS = 25_000;
 
@@ -37,12 +38,18 @@ final class SimulatedCluster {
     private final int minIsr;
     /** Null in runs without one. */
     private final Operator operator;
+    /** Null in runs without any. */
+    private DiskFaults diskFaults;
+    /** Whether nodes start with an old release, and are upgraded and rolled back at random. */
+    private final boolean mixedReleases;
+    private final Random other;
     private int touched;
     private boolean quiet = true;
 
     /** @param trace gets a line of everything that happens; null if nobody reads it */
     SimulatedCluster(long seed, Defect defect, List<String> trace) {
-        this.random = new Random(seed);
+        // The first numbers of a Random hardly differ between neighbouring seeds.
+        this.random = new Random(new SplittableRandom(seed).split().nextLong());
         this.defect = defect;
         this.trace = trace;
         int nodes = random.nextInt(4) == 0 ? 5 : 3;
@@ -51,6 +58,8 @@ final class SimulatedCluster {
         this.lagLimit = 300L + random.nextInt(1_000);
         // With a generator of its own, so that it changes nothing in the other runs.
         this.operator = seed % 2 == 0 ? null : new Operator(this, new Random(new SplittableRandom(seed).nextLong()));
+        this.other = new Random(new SplittableRandom(~seed).nextLong());
+        this.mixedReleases = other.nextInt(5) == 0;
         this.network = new Network(agenda, random, nodes);
         this.quorum = new SimulatedQuorum(this);
         for (int partition = 0; partition < partitions; partition++) {
@@ -58,6 +67,10 @@ final class SimulatedCluster {
         }
         for (int id = 0; id < nodes; id++) {
             machines.add(new Machine(id, this, partitions));
+        }
+        // With a single in-sync replica, a single disk fault loses records.
+        if (minIsr > 1 && other.nextInt(4) > 0) {
+            diskFaults = new DiskFaults(this, other);
         }
     }
 
@@ -76,12 +89,18 @@ final class SimulatedCluster {
         if (operator != null) {
             operator.start();
         }
+        if (diskFaults != null) {
+            diskFaults.start();
+        }
         long end = agenda.now() + TROUBLE_MS;
         while (step(end)) { }
         traceAll("no more faults");
         faults.stop();
         if (operator != null) {
             operator.stop();
+        }
+        if (diskFaults != null) {
+            diskFaults.stop();
         }
         quiet = true;
         network.heal();
@@ -97,7 +116,8 @@ final class SimulatedCluster {
         Uuid id = uuid();
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new MetadataRecord.TopicCreated(id, TOPIC, partitions(), 0, Map.of("min.insync.replicas", Integer.toString(minIsr))));
-        List<PartitionState> placed = Placement.place(image, partitions(), 3);
+        records.add(new MetadataRecord.ReplicationFixed(id));
+        List<PartitionState> placed = Placement.place(image, partitions(), REPLICAS);
         for (int partition = 0; partition < partitions(); partition++) {
             records.add(new MetadataRecord.PartitionSet(id, partition, placed.get(partition)));
         }
@@ -131,8 +151,14 @@ final class SimulatedCluster {
             if (!state.hasLeader() || state.isr().size() < state.replicas().size() || Reassignment.isUnderWay(state)) {
                 return false;
             }
+            if (state.replicas().size() < REPLICAS && (operator == null || hasDiskFaults())) {
+                return false;
+            }
             SimulatedLog first = machines.get(state.leader()).logs[partition];
             for (int node : state.replicas()) {
+                if (machines.get(node).process == null || machines.get(node).logs[partition].isCorrupt()) {
+                    return false;
+                }
                 Replica replica = machines.get(node).process.replicas[partition];
                 long high = replica.leading() != null ? replica.leading().state().highWatermark() : replica.following() != null ? replica.following().highWatermark() : -1;
                 if (high != first.endOffset() || replica.log.endOffset() != high) {
@@ -156,6 +182,16 @@ final class SimulatedCluster {
 
     boolean hasOperator() {
         return operator != null;
+    }
+
+    boolean hasDiskFaults() {
+        return diskFaults != null;
+    }
+
+    /** Which release a node starts with. Without faults nobody goes back to the old one. */
+    boolean startsOldRelease(Machine machine) {
+        boolean first = agenda.now() == 0;
+        return mixedReleases && (first ? machine.id > 0 && other.nextBoolean() || machine.id == 1 : !quiet && other.nextInt(4) == 0 && !machine.isNew);
     }
 
     int minIsr() {
@@ -183,6 +219,11 @@ final class SimulatedCluster {
 
     void touchAll() {
         touched |= (1 << partitions()) - 1;
+    }
+
+    /** Whether the first nodes have registered, so that the metadata version may rise. */
+    boolean isFormed() {
+        return state(0) != null;
     }
 
     /** Whether no faults are played. */

@@ -3,14 +3,21 @@ package io.millrace.broker.replica.simulation;
 import io.millrace.broker.control.Controller;
 import io.millrace.broker.control.Decision;
 import io.millrace.broker.control.LeaseTimes;
+import io.millrace.broker.control.Reassignment;
+import io.millrace.broker.control.ReplicaReplacement;
+import io.millrace.broker.control.UncleanElection;
+import io.millrace.broker.control.UncleanRecovery;
+import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.protocol.Errors;
 
 /** The shell around a {@link Controller}: one decision after the other, each committed before the next. */
 final class SimulatedController {
@@ -24,6 +31,7 @@ final class SimulatedController {
     private final Deque<Request> waiting = new ArrayDeque<>();
     private final Controller controller;
     private boolean busy;
+    private ClusterImage maintained;
 
     SimulatedController(Process process, int term) {
         this.process = process;
@@ -39,7 +47,28 @@ final class SimulatedController {
             if (!busy && controller.nextDeadline() <= cluster.agenda.now()) {
                 ask(now -> now.onTime(cluster.agenda.now()), _ -> { });
             }
+            if (!busy && cluster.isFormed()) {
+                maintain(controller.image());
+            }
             process.in(50, this::tick);
+        }
+    }
+
+    private void maintain(ClusterImage image) {
+        if (image != maintained) {
+            maintained = image;
+            ask(now -> new Decision(Errors.NONE, Wrong.upgrade(now.image(), cluster.defect)), _ -> { });
+            ask(now -> new Decision(Errors.NONE, ReplicaReplacement.next(now.image())), _ -> { });
+            if (!cluster.hasOperator()) {
+                ask(now -> new Decision(Errors.NONE, Reassignment.completed(now.image())), _ -> { });
+            }
+        }
+        for (TopicImage topic : image.topics()) {
+            for (int partition = 0; partition < topic.partitions(); partition++) {
+                if (UncleanRecovery.isPossible(image, image.partition(topic, partition)) && cluster.defect != Defect.NO_UNCLEAN_RECOVERY) {
+                    LogComparison.start(this, image, topic, partition);
+                }
+            }
         }
     }
 
@@ -116,7 +145,7 @@ final class SimulatedController {
         for (TopicImage topic : controller.image().topics()) {
             for (int partition = 0; partition < topic.partitions(); partition++) {
                 if (records.isEmpty()) {
-                    records.addAll(controller.electUncleanly(topic, partition).records());
+                    records.addAll(UncleanElection.of(controller.image(), topic, partition, Map.of()));
                 }
             }
         }

@@ -1,8 +1,10 @@
 package io.millrace.broker.replica.simulation;
 
+import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.replica.EpochEnd;
 import io.millrace.broker.replica.ReplicaLog;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -21,6 +23,10 @@ final class SimulatedLog implements ReplicaLog {
     private int cuts;
     /** As the node's checkpoint has it. */
     private long highWatermark;
+    /** The offset of a record that cannot be read; -1 if there is none. */
+    private long corrupt = -1;
+    /** Whether that record is missing, which a start notices, rather than changed, which only a read does. */
+    private boolean hole;
     /** Records that were cut and are still in the journal; with their epochs. */
     private final TreeMap<Integer, long[]> cut = new TreeMap<>();
 
@@ -100,6 +106,7 @@ final class SimulatedLog implements ReplicaLog {
             }
         }
         end = (int) offset;
+        corrupt = corrupt < offset ? corrupt : -1;
         starts.values().removeIf(start -> start >= offset);
         highWatermark = Math.min(highWatermark, end);
         journaled = Math.min(journaled, end);
@@ -147,9 +154,46 @@ final class SimulatedLog implements ReplicaLog {
 
     void clear() {
         end = 0;
+        corrupt = -1;
         starts.clear();
         cut.clear();
         highWatermark = 0;
         recover();
+    }
+
+    void corrupt(long offset, boolean missing) {
+        if (offset < end) {
+            corrupt = offset;
+            hole = missing;
+            cuts++;
+        }
+    }
+
+    boolean isCorrupt() {
+        return corrupt >= 0;
+    }
+
+    boolean hasHole() {
+        return corrupt >= 0 && hole;
+    }
+
+    long corruptOffset() {
+        return corrupt;
+    }
+
+    /** Becomes what a crash would leave of the other log. */
+    void restore(SimulatedLog other) {
+        clear();
+        for (int offset = 0; offset < other.end; offset++) {
+            append(other.records[offset], other.epochs[offset]);
+        }
+        highWatermark = Math.min(other.highWatermark, end);
+        recover();
+    }
+
+    ReplicaLogInfo describe(int leaderEpoch, boolean damaged) {
+        List<ReplicaLogInfo.Epoch> known = starts.descendingMap().entrySet().stream().filter(start -> start.getValue() < end)
+                .map(start -> new ReplicaLogInfo.Epoch(start.getKey(), start.getValue())).toList();
+        return new ReplicaLogInfo(leaderEpoch, end, highWatermark, known, damaged, false);
     }
 }

@@ -1,15 +1,21 @@
 package io.millrace.broker.replica.simulation;
 
 import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.Registration;
+import io.millrace.broker.control.StorageReport;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterNodes;
 import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.metadata.PartitionState;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
 
 /** Wishes as they would be granted if nobody compared. */
 final class Wrong {
@@ -36,5 +42,34 @@ final class Wrong {
             records.add(new MetadataRecord.NodeFenced(node.id(), node.fenced()));
         }
         return ClusterImage.EMPTY.with(records).nodes();
+    }
+
+    /** The registration as a controller would see it that believes a node which reports no loss. */
+    static Registration trusted(Registration asked, ClusterImage image, Defect defect) {
+        if (defect != Defect.CRASHED_LOG_TRUSTED && defect != Defect.RESTORE_NOT_NOTICED) {
+            return asked;
+        }
+        Set<Uuid> incarnations = new HashSet<>(asked.storage().incarnations());
+        if (defect == Defect.RESTORE_NOT_NOTICED) {
+            image.nodes().node(asked.node()).ifPresent(before -> incarnations.add(before.incarnation()));
+        }
+        return new Registration(asked.node(), asked.incarnation(), asked.addresses(), asked.rack(), asked.logDirs(), asked.features(), asked.previousEpoch(),
+                defect == Defect.CRASHED_LOG_TRUSTED ? Registration.Kept.ALL : asked.kept(),
+                new StorageReport(incarnations, asked.storage().present(), asked.storage().lost()));
+    }
+
+    static List<MetadataRecord> upgrade(ClusterImage image, Defect defect) {
+        boolean early = defect == Defect.VERSION_RAISED_EARLY && image.nodes().metadataVersion() < MetadataVersion.LATEST
+                && image.nodes().all().stream().anyMatch(node -> MetadataVersion.supportedBy(node.features()) == MetadataVersion.LATEST);
+        return early ? List.of(new MetadataRecord.MetadataVersionSet(MetadataVersion.LATEST)) : MetadataVersion.upgrade(image);
+    }
+
+    static List<MetadataRecord> unregistered(List<MetadataRecord> records, int node, Defect defect) {
+        if (defect != Defect.UNREGISTER_DROPS_REPLICA) {
+            return records;
+        }
+        return records.stream().map(record -> record instanceof MetadataRecord.PartitionSet(Uuid topic, int index, PartitionState state)
+                ? new MetadataRecord.PartitionSet(topic, index, state.withReplicas(state.replicas().stream().filter(other -> other != node).toList(), List.of(), List.of()))
+                : record).toList();
     }
 }

@@ -99,9 +99,14 @@ public final class ClusterStatus implements HealthCheck {
         Replication replication = cluster.replication();
         if (replication.leaderless() > 0) {
             String awaited = replication.awaited().stream().sorted().map(String::valueOf).collect(Collectors.joining(", "));
-            awaited = replication.awaited().size() == 1 ? "node " + awaited + ", which has" : "the nodes " + awaited + ", which have";
+            String waiting = switch (replication.awaited().size()) {
+                case 0 -> "no running replica is known to have all acknowledged records";
+                case 1 -> "start node " + awaited + ", which has their records";
+                default -> "start the nodes " + awaited + ", which have their records";
+            };
             findings.add(new Finding("partitions", "without leader", State.DEGRADED, replication.leaderless() + " of " + replication.partitions()
-                    + " partitions can be neither read nor written; start " + awaited + " their records"));
+                    + " partitions can be neither read nor written; " + waiting + ". To go on with the running replicas, and lose what they lack, run"
+                    + " 'millrace cluster elect --unclean'"));
         }
         return findings;
     }

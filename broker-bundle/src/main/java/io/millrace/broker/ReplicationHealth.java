@@ -1,0 +1,63 @@
+package io.millrace.broker;
+
+import io.millrace.api.health.HealthCheck;
+import io.millrace.broker.log.PartitionLog;
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What replication cannot fix by itself, beside stopped nodes. */
+record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck {
+
+    private static final int MAX_NAMED = 5;
+
+    @Override
+    public List<Finding> findings() {
+        ClusterImage image = metadata.image();
+        if (image.nodes().isEmpty()) {
+            return List.of();
+        }
+        List<String> incomplete = new ArrayList<>();
+        List<String> vacant = new ArrayList<>();
+        for (TopicImage topic : image.topics()) {
+            for (int index = 0; index < topic.partitions(); index++) {
+                PartitionState state = image.partition(topic, index);
+                if (!state.hasLeader() && state.presumedComplete().isEmpty()) {
+                    incomplete.add(topic.name() + "-" + index);
+                }
+                if (state.replicas().stream()
+                        .anyMatch(node -> image.nodes().node(node).isEmpty() && !state.removing().contains(node))) {
+                    vacant.add(topic.name() + "-" + index);
+                }
+            }
+        }
+        List<String> damaged = metadata.store().logs().stream()
+                .filter(log -> log.isOnline() && log.replica().damagedFrom().isPresent())
+                .map(ReplicationHealth::damage)
+                .sorted()
+                .toList();
+        List<Finding> findings = new ArrayList<>();
+        add(findings, "without a complete replica", incomplete, "every replica that had all acknowledged records has"
+                + " lost some; start all replicas, then elect the longest log with 'millrace cluster elect --unclean'");
+        add(findings, "below the replication factor", vacant,
+                "a replica was on an unregistered node; add a node, or reassign to fewer replicas");
+        add(findings, "damaged on this node", damaged, "records are missing or corrupt; they are copied again as soon"
+                + " as another replica is in sync, and with no other replica only deleting them ends this");
+        return findings;
+    }
+
+    private static String damage(PartitionLog log) {
+        return log.topicPartition() + " from offset " + log.replica().damagedFrom().orElse(log.endOffset());
+    }
+
+    private static void add(List<Finding> findings, String name, List<String> partitions, String advice) {
+        if (!partitions.isEmpty()) {
+            String named = String.join(", ", partitions.subList(0, Math.min(MAX_NAMED, partitions.size())));
+            String more = partitions.size() > MAX_NAMED ? " and " + (partitions.size() - MAX_NAMED) + " more" : "";
+            findings.add(new Finding("partitions", name, State.DEGRADED, named + more + ": " + advice));
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.control.ReplicaLogInfo;
+import io.millrace.broker.control.UncleanElection;
+import io.millrace.broker.control.UncleanRecovery;
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.ImageChangedException;
+import io.millrace.broker.metadata.Images;
+import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.TopicImage;
+import io.millrace.broker.replica.PartitionId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InterruptException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the elections that compare logs: {@link UncleanRecovery} and {@link UncleanElection}. They wait for other nodes,
+ * so they have a thread beside the controller's, which must not miss the end of a lease. Thread-safe.
+ */
+final class OfflinePartitions implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OfflinePartitions.class);
+    private static final long RETRY_MILLIS = 500;
+
+    private final Images images;
+    private final ReplicaLogs.Source source;
+    private final BooleanSupplier isController;
+    private final Predicate<ClusterImage> uncleanByDefault;
+    private final Semaphore signal = new Semaphore(0);
+    private volatile boolean closed;
+
+    OfflinePartitions(
+            Images images,
+            ReplicaLogs.Source source,
+            BooleanSupplier isController,
+            Predicate<ClusterImage> uncleanByDefault) {
+        this.images = images;
+        this.source = source;
+        this.isController = isController;
+        this.uncleanByDefault = uncleanByDefault;
+        Thread.ofVirtual().name("unclean recovery").start(this::work);
+    }
+
+    /** This node is the controller, and the metadata has changed. Does not block. */
+    void changed() {
+        signal.release();
+    }
+
+    private void work() {
+        try {
+            boolean settled = true;
+            while (!closed) {
+                if (settled) {
+                    signal.acquire();
+                } else {
+                    signal.tryAcquire(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                }
+                signal.drainPermits();
+                try {
+                    settled = closed || !isController.getAsBoolean() || recover();
+                } catch (RuntimeException e) {
+                    LOG.warn("cannot elect leaders for offline partitions now, will retry: {}", e.toString());
+                    settled = false;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** @return false if it has to be tried again although the metadata may not change */
+    private boolean recover() throws InterruptedException {
+        ClusterImage image = images.image();
+        boolean byDefault = uncleanByDefault.test(image);
+        List<PartitionId> offline = new ArrayList<>();
+        for (TopicImage topic : image.topics()) {
+            boolean unclean = UncleanElection.isEnabled(topic, byDefault);
+            for (int index = 0; index < topic.partitions(); index++) {
+                PartitionState state = image.partition(topic, index);
+                if (!state.hasLeader() && (unclean || UncleanRecovery.isPossible(image, state))) {
+                    offline.add(new PartitionId(topic.id(), index));
+                }
+            }
+        }
+        if (offline.isEmpty()) {
+            return true;
+        }
+        ReplicaLogs logs = ReplicaLogs.fetch(image, offline, source);
+        elect(offline, logs, (now, topic) -> UncleanElection.isEnabled(topic, uncleanByDefault.test(now)));
+        return logs.isComplete();
+    }
+
+    /** An unclean election on demand. @return whether the partition got a leader by it */
+    boolean electUncleanly(Uuid topicId, int index) {
+        PartitionId partition = new PartitionId(topicId, index);
+        try {
+            while (true) {
+                ClusterImage image = images.image();
+                if (image.topic(topicId).filter(topic -> !image.partition(topic, index).hasLeader()).isEmpty()) {
+                    return false;
+                }
+                ReplicaLogs logs = ReplicaLogs.fetch(image, List.of(partition), source);
+                if (!elect(List.of(partition), logs, (_, _) -> true).isEmpty()) {
+                    return true;
+                }
+                if (logs.isCurrent(images.image(), partition)) {
+                    return false;
+                }
+            }
+        } catch (InterruptedException e) {
+            throw new InterruptException("the node stops", e);
+        }
+    }
+
+    private Set<PartitionId> elect(
+            List<PartitionId> offline, ReplicaLogs logs, BiPredicate<ClusterImage, TopicImage> mayLoseRecords) {
+        while (true) {
+            ClusterImage now = images.image();
+            List<MetadataRecord> records = new ArrayList<>();
+            Set<PartitionId> elected = new HashSet<>();
+            List<Runnable> reports = new ArrayList<>();
+            for (PartitionId partition : offline.stream().filter(one -> logs.isCurrent(now, one)).toList()) {
+                TopicImage topic = now.topic(partition.topic()).orElseThrow();
+                Map<Integer, ReplicaLogInfo> described = logs.of(partition);
+                List<MetadataRecord> clean = UncleanRecovery.of(now, topic, partition.index(), described);
+                List<MetadataRecord> decided = clean.isEmpty() && mayLoseRecords.test(now, topic)
+                        ? UncleanElection.of(now, topic, partition.index(), described)
+                        : clean;
+                if (!decided.isEmpty() && decided.getFirst() instanceof MetadataRecord.PartitionSet set) {
+                    records.add(set);
+                    elected.add(partition);
+                    reports.add(() -> report(topic, set, described, !clean.isEmpty()));
+                }
+            }
+            try {
+                if (!records.isEmpty()) {
+                    images.commit(now, records);
+                }
+                reports.forEach(Runnable::run);
+                return elected;
+            } catch (ImageChangedException e) {
+                LOG.trace("{}", e.getMessage());
+            }
+        }
+    }
+
+    private static void report(
+            TopicImage topic, MetadataRecord.PartitionSet set, Map<Integer, ReplicaLogInfo> logs, boolean clean) {
+        Map<Integer, Long> ends = new TreeMap<>();
+        logs.forEach((node, log) -> ends.put(node, log.endOffset()));
+        int leader = set.state().leader();
+        if (!clean) {
+            LOG.error("{}-{}: unclean leader election of node {}; acknowledged records that it lacks are lost (log end"
+                    + " offsets by node: {})", topic.name(), set.index(), leader, ends);
+        } else if (ends.values().stream().distinct().count() > 1) {
+            LOG.info("{}-{}: node {} leads after an unclean shutdown (log end offsets by node: {})",
+                    topic.name(), set.index(), leader, ends);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        signal.release();
+    }
+}

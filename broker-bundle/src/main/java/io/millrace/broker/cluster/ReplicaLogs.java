@@ -1,0 +1,108 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.control.ReplicaLogInfo;
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.MetadataVersion;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.replica.PartitionId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the running replicas of offline partitions say of their logs. */
+final class ReplicaLogs {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogs.class);
+    /** A replica answers only once it has applied the loss of the leader, which may take it a moment longer. */
+    private static final int ATTEMPTS = 20;
+
+    private static final long RETRY_MILLIS = 50;
+
+    /** Asks one node. The future fails if there is no answer in time. */
+    @FunctionalInterface
+    interface Source {
+        CompletableFuture<Map<PartitionId, ReplicaLogInfo>> describe(int node, List<PartitionId> partitions);
+    }
+
+    private final ClusterImage asked;
+    private final Map<PartitionId, Map<Integer, ReplicaLogInfo>> logs = new HashMap<>();
+    private boolean complete;
+
+    private ReplicaLogs(ClusterImage asked) {
+        this.asked = asked;
+    }
+
+    /** Blocks until all have answered, or for about a second. Nobody is asked while older releases may be running. */
+    static ReplicaLogs fetch(ClusterImage image, List<PartitionId> partitions, Source source) throws InterruptedException {
+        ReplicaLogs logs = new ReplicaLogs(image);
+        logs.complete = image.nodes().metadataVersion() < MetadataVersion.UNCLEAN_RECOVERY;
+        List<Integer> unreachable = new ArrayList<>();
+        for (int attempt = 0; attempt < ATTEMPTS && !logs.complete; attempt++) {
+            Map<Integer, List<PartitionId>> missing = logs.missing(partitions);
+            logs.complete = missing.isEmpty();
+            missing.keySet().removeAll(unreachable);
+            if (missing.isEmpty()) {
+                break;
+            }
+            if (attempt > 0) {
+                Thread.sleep(RETRY_MILLIS);
+            }
+            Map<Integer, CompletableFuture<Map<PartitionId, ReplicaLogInfo>>> answers = new HashMap<>();
+            missing.forEach((node, those) -> answers.put(node, source.describe(node, those)));
+            answers.forEach((node, answer) -> {
+                try {
+                    answer.join().forEach((partition, log) -> logs.add(partition, node, log));
+                } catch (CompletionException | CancellationException e) {
+                    LOG.debug("node {} does not describe its logs: {}", node, e.toString());
+                    unreachable.add(node);
+                }
+            });
+        }
+        return logs;
+    }
+
+    private Map<Integer, List<PartitionId>> missing(List<PartitionId> partitions) {
+        Map<Integer, List<PartitionId>> byNode = new HashMap<>();
+        for (PartitionId partition : partitions) {
+            for (int node : state(partition).replicas()) {
+                if (asked.nodes().isLive(node) && !logs.getOrDefault(partition, Map.of()).containsKey(node)) {
+                    byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(partition);
+                }
+            }
+        }
+        return byNode;
+    }
+
+    private void add(PartitionId partition, int node, ReplicaLogInfo log) {
+        if (log.leaderEpoch() >= state(partition).leaderEpoch()) {
+            logs.computeIfAbsent(partition, _ -> new HashMap<>()).put(node, log);
+        }
+    }
+
+    private PartitionState state(PartitionId partition) {
+        return asked.partition(asked.topic(partition.topic()).orElseThrow(), partition.index());
+    }
+
+    /** Whether every running replica has answered. */
+    boolean isComplete() {
+        return complete;
+    }
+
+    /** Whether the partition still has the state, and its replicas the processes, that the logs were fetched for. */
+    boolean isCurrent(ClusterImage now, PartitionId partition) {
+        PartitionState then = state(partition);
+        return now.topic(partition.topic()).filter(topic -> now.partition(topic, partition.index()).equals(then)).isPresent()
+                && then.replicas().stream().allMatch(node -> now.nodes().node(node).equals(asked.nodes().node(node)));
+    }
+
+    /** By node. */
+    Map<Integer, ReplicaLogInfo> of(PartitionId partition) {
+        return logs.getOrDefault(partition, Map.of());
+    }
+}

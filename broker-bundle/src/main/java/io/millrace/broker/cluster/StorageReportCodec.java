@@ -1,0 +1,84 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.control.Registration;
+import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.StorageReport;
+import io.millrace.broker.metadata.MetadataRecord;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/** A {@link StorageReport} in a registration request, as a record that every release can skip. It is never stored. */
+final class StorageReportCodec {
+
+    private static final String KIND = "storage-report";
+
+    private StorageReportCodec() {}
+
+    static MetadataRecord record(Registration registration) {
+        StorageReport report = registration.storage();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(registration.kept().ordinal());
+            out.writeInt(report.incarnations().size());
+            for (Uuid incarnation : report.incarnations()) {
+                out.writeLong(incarnation.getMostSignificantBits());
+                out.writeLong(incarnation.getLeastSignificantBits());
+            }
+            write(out, report.present());
+            write(out, report.lost());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new MetadataRecord.ValueSet(KIND, "", bytes.toByteArray());
+    }
+
+    /** The registration with the report that is among these records, if there is one. */
+    static Registration with(Registration base, List<MetadataRecord> records) {
+        for (MetadataRecord record : records) {
+            if (record instanceof MetadataRecord.ValueSet value && value.kind().equals(KIND)) {
+                return read(base, new DataInputStream(new ByteArrayInputStream(value.value())));
+            }
+        }
+        return base;
+    }
+
+    private static Registration read(Registration base, DataInputStream in) {
+        try {
+            Kept kept = Kept.values()[in.readByte()];
+            Set<Uuid> incarnations = new HashSet<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                incarnations.add(new Uuid(in.readLong(), in.readLong()));
+            }
+            StorageReport report = new StorageReport(incarnations, partitions(in), partitions(in));
+            return new Registration(base.node(), base.incarnation(), base.addresses(), base.rack(), base.logDirs(),
+                    base.features(), base.previousEpoch(), kept, report);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the storage report of node " + base.node() + " is cut short", e);
+        }
+    }
+
+    private static void write(DataOutputStream out, Set<TopicPartition> partitions) throws IOException {
+        out.writeInt(partitions.size());
+        for (TopicPartition partition : partitions) {
+            out.writeUTF(partition.topic());
+            out.writeInt(partition.partition());
+        }
+    }
+
+    private static Set<TopicPartition> partitions(DataInputStream in) throws IOException {
+        Set<TopicPartition> partitions = new HashSet<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            partitions.add(new TopicPartition(in.readUTF(), in.readInt()));
+        }
+        return partitions;
+    }
+}

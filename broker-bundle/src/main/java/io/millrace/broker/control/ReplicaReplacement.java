@@ -1,0 +1,63 @@
+package io.millrace.broker.control;
+
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.Placement;
+import io.millrace.broker.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Restores the replication factor after a node was unregistered. Its id stays in the assignment, as in Kafka, so the
+ * partition shows as under-replicated and keeps its minimum ISR, until another node can take the replica.
+ */
+public final class ReplicaReplacement {
+
+    private static final int AT_ONCE = 200;
+
+    private ReplicaReplacement() {}
+
+    /** The next reassignments that replace a replica of an unregistered node. */
+    public static List<MetadataRecord> next(ClusterImage image) {
+        List<MetadataRecord> records = new ArrayList<>();
+        Placement placement = null;
+        for (TopicImage topic : image.topics()) {
+            for (int index = 0; index < topic.partitions() && records.size() < AT_ONCE; index++) {
+                PartitionState state = image.partition(topic, index);
+                if (state.hasLeader() && hasVacancy(image, state)) {
+                    placement = placement == null ? Placement.of(image) : placement;
+                    PartitionState next = replaced(image, topic, index, placement);
+                    if (!next.equals(state)) {
+                        records.add(new MetadataRecord.PartitionSet(topic.id(), index, next));
+                    }
+                }
+            }
+        }
+        return records;
+    }
+
+    private static boolean hasVacancy(ClusterImage image, PartitionState state) {
+        for (int node : state.replicas()) {
+            if (image.nodes().node(node).isEmpty() && !state.removing().contains(node)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static PartitionState replaced(ClusterImage image, TopicImage topic, int index, Placement placement) {
+        PartitionState state = image.partition(topic, index);
+        List<Integer> wanted =
+                state.replicas().stream().filter(node -> !state.removing().contains(node)).toList();
+        List<Integer> staying = wanted.stream().filter(node -> image.nodes().node(node).isPresent()).toList();
+        List<Integer> target =
+                new ArrayList<>(placement.grown(staying.isEmpty() ? List.of(state.leader()) : staying, wanted.size()));
+        if (target.size() == staying.size()) {
+            return state;
+        }
+        // Vacancies for which there is no node yet stay.
+        wanted.stream().filter(node -> !staying.contains(node)).limit(wanted.size() - target.size()).forEach(target::add);
+        return Reassignment.begin(image, topic, index, target);
+    }
+}

@@ -1,0 +1,83 @@
+package io.millrace.broker.control;
+
+import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.MetadataVersion;
+import io.millrace.broker.metadata.NodeImage;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.TopicImage;
+import java.util.Collections;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * How far the controller trusts each log of a node that registers.
+ *
+ * <ul>
+ *   <li>A log that was closed cleanly by the node's last process, and is as it was left, stays eligible to lead.
+ *   <li>A log that is known to lack records is no longer eligible.
+ *   <li>Any other log looks intact but cannot prove it: after a crash, a node cannot tell its own files from a
+ *       snapshot of them. It moves to the last known ELR, and leads only through {@link UncleanRecovery}.
+ * </ul>
+ */
+final class RestartedNode {
+
+    private final Registration registration;
+    private final boolean hasLastKnownElr;
+    private final boolean lostDirectory;
+    private final boolean lostAllDirectories;
+    private final boolean restored;
+
+    RestartedNode(ClusterImage image, Registration registration) {
+        this.registration = registration;
+        this.hasLastKnownElr = image.nodes().metadataVersion() >= MetadataVersion.UNCLEAN_RECOVERY;
+        NodeImage before = image.nodes().node(registration.node()).orElse(null);
+        this.lostDirectory = before != null && !registration.logDirs().containsAll(before.logDirs());
+        this.lostAllDirectories = lostDirectory && Collections.disjoint(registration.logDirs(), before.logDirs());
+        // A release without a version does not keep the history, so after a rollback it has a gap.
+        this.restored = before != null
+                && MetadataVersion.supportedBy(before.features()) >= MetadataVersion.UNCLEAN_RECOVERY
+                && !registration.storage().incarnations().isEmpty()
+                && !registration.storage().incarnations().contains(before.incarnation());
+    }
+
+    /** Whether its data directory is older than its last registration. */
+    boolean isRestored() {
+        return restored && !lostAllDirectories;
+    }
+
+    /** The partition's state after the registration. */
+    PartitionState apply(Election election, TopicImage topic, int index, PartitionState state) {
+        int node = registration.node();
+        if (!state.replicas().contains(node)) {
+            return election.settled(state);
+        }
+        if (state.replicas().size() == 1) {
+            // No other replica can have more, but the node's former disk may still exist.
+            return lostAllDirectories && hasLastKnownElr ? election.lost(state, node) : election.settled(state);
+        }
+        return switch (kept(new TopicPartition(topic.name(), index))) {
+            case ALL -> election.settled(state);
+            case LESS -> election.lost(state, node);
+            case DURABLE -> {
+                if (hasLastKnownElr) {
+                    yield election.unverified(state, node);
+                }
+                boolean writeCaching = Boolean.parseBoolean(topic.config().get("write.caching"));
+                yield writeCaching && registration.kept() == Kept.DURABLE
+                        ? election.lost(state, node)
+                        : election.settled(state);
+            }
+        };
+    }
+
+    private Kept kept(TopicPartition partition) {
+        StorageReport storage = registration.storage();
+        boolean present = storage.present().contains(partition);
+        if (restored || lostAllDirectories || lostDirectory && !present || storage.lost().contains(partition)) {
+            return Kept.LESS;
+        }
+        // A node may stop before it has created the log of a new partition, so a missing log proves no loss.
+        boolean verified = present && !storage.incarnations().isEmpty();
+        return registration.kept() == Kept.ALL && !verified ? Kept.DURABLE : registration.kept();
+    }
+}

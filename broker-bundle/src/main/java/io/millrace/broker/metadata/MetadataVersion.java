@@ -1,0 +1,40 @@
+package io.millrace.broker.metadata;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Which metadata records a cluster may write. Each node registers the highest version that it can read, and the version
+ * rises only when every registered node supports it, so that releases can be mixed during a rolling upgrade (KIP-778).
+ * It never falls.
+ */
+public final class MetadataVersion {
+
+    /** Not Kafka's {@code metadata.version}, whose levels Kafka's tools translate into Kafka releases. */
+    public static final String FEATURE = "millrace.metadata.version";
+
+    /** Of releases that do not register a version. */
+    public static final short INITIAL = 0;
+
+    /** Partitions have a last known ELR, and nodes describe their logs to the controller. */
+    public static final short UNCLEAN_RECOVERY = 1;
+
+    public static final short LATEST = UNCLEAN_RECOVERY;
+
+    private MetadataVersion() {}
+
+    /** The highest version that a node with these registered features can read. */
+    public static short supportedBy(Map<String, Short> features) {
+        return features.getOrDefault(FEATURE, INITIAL);
+    }
+
+    /** The record that raises the version to what all nodes support, stopped ones included; none if it is there. */
+    public static List<MetadataRecord> upgrade(ClusterImage image) {
+        int common = image.nodes().all().stream()
+                .mapToInt(node -> supportedBy(node.features()))
+                .min()
+                .orElse(INITIAL);
+        short next = (short) Math.min(common, LATEST);
+        return next > image.nodes().metadataVersion() ? List.of(new MetadataRecord.MetadataVersionSet(next)) : List.of();
+    }
+}

@@ -1,0 +1,31 @@
+package io.millrace.broker.replica;
+
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
+
+/**
+ * Whether a compacted replica may have missed tombstones. Compaction keeps them while a replica is out of sync, but not
+ * for one that was in sync and is later restored from a backup, or that returns after it was unregistered. Such a
+ * replica would keep deleted keys, so it has to be copied again from the start.
+ */
+final class MissedTombstones {
+
+    private MissedTombstones() {}
+
+    /** A tombstone that was written after the replica's newest record is kept for at least {@code delete.retention.ms}. */
+    static boolean mayHaveExpired(long newestTimestamp, long deleteRetentionMs, long now) {
+        return now - newestTimestamp >= deleteRetentionMs;
+    }
+
+    /** Whether the leader has compacted away any record from that offset to the end of these. */
+    static boolean skipOffsets(Records records, long offset) {
+        long expected = offset;
+        for (RecordBatch batch : records.batches()) {
+            if (batch.baseOffset() > expected || batch.countOrNull() < batch.nextOffset() - batch.baseOffset()) {
+                return true;
+            }
+            expected = batch.nextOffset();
+        }
+        return false;
+    }
+}

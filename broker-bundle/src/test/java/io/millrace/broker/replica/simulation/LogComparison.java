@@ -1,0 +1,52 @@
+package io.millrace.broker.replica.simulation;
+
+import io.millrace.broker.control.Decision;
+import io.millrace.broker.control.ReplicaLogInfo;
+import io.millrace.broker.control.UncleanRecovery;
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.TopicImage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/** The shell around {@link UncleanRecovery}: asks the running replicas, and decides by the answers that come in time. */
+final class LogComparison {
+
+    private static final long WAIT_MS = 30;
+
+    private LogComparison() {}
+
+    static void start(SimulatedController by, ClusterImage asked, TopicImage topic, int partition) {
+        SimulatedCluster cluster = by.process.cluster;
+        PartitionState state = asked.partition(topic, partition);
+        Map<Integer, ReplicaLogInfo> logs = new HashMap<>();
+        for (int node : state.replicas()) {
+            cluster.network.send(by.process.machine, cluster.machines.get(node), there -> there.replicas[partition]
+                    .describe()
+                    .ifPresent(log -> by.process.reply(there, () -> logs.put(node, log))));
+        }
+        by.process.in(WAIT_MS, () -> {
+            Map<Integer, ReplicaLogInfo> answered = Map.copyOf(logs);
+            by.ask(controller -> {
+                ClusterImage now = controller.image();
+                boolean current = now.partition(topic, partition).equals(state)
+                        && state.replicas().stream().allMatch(node -> now.nodes().node(node).equals(asked.nodes().node(node)));
+                return new Decision(Errors.NONE, current ? elect(cluster, now, topic, partition, answered) : List.of());
+            }, _ -> {});
+        });
+    }
+
+    private static List<MetadataRecord> elect(
+            SimulatedCluster cluster, ClusterImage image, TopicImage topic, int partition, Map<Integer, ReplicaLogInfo> logs) {
+        List<MetadataRecord> records = UncleanRecovery.of(image, topic, partition, logs);
+        if (cluster.defect != Defect.LOGS_NOT_COMPARED || records.isEmpty()) {
+            return records;
+        }
+        PartitionState state = image.partition(topic, partition);
+        int first = state.lastKnownElr().stream().filter(image.nodes()::isLive).findFirst().orElseThrow();
+        return List.of(new MetadataRecord.PartitionSet(topic.id(), partition, state.ledBy(first, List.of(first), state.elr())));
+    }
+}
