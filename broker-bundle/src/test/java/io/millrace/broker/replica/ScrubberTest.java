@@ -2,6 +2,7 @@ package io.millrace.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.log.LogConfig;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.LogStoreConfig;
@@ -21,7 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ScrubberTest {
 
-    /** The rate is {@code log.scrub.bytes.per.second}. */
+    private static long rate(long configured) {
+        String key = "log.scrub.bytes.per.second";
+        return NodeSettings.of(Map.of(key, Long.toString(configured))).number(key);
+    }
+
     @Test
     void itFindsABitThatFlippedAfterTheStartUnlessItsRateIsZero(@TempDir Path directory) throws Exception {
         try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
@@ -30,16 +35,16 @@ class ScrubberTest {
                 MemoryRecords records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[400_000]));
                 log.append(records, PartitionLog.Origin.CLIENT, 0, false);
             }
-            new Scrubber(() -> List.of(log), () -> Long.MAX_VALUE).scrub();
+            new Scrubber(() -> List.of(log), () -> rate(Long.MAX_VALUE)).scrub();
             assertThat(log.replica().damagedFrom()).isEmpty();
 
             try (RandomAccessFile file = new RandomAccessFile(directory.resolve("orders-0/" + "0".repeat(20) + ".log").toFile(), "rw")) {
                 file.seek(1_400_000);
                 file.write(1);
             }
-            new Scrubber(() -> List.of(log), () -> 0).scrub();
+            new Scrubber(() -> List.of(log), () -> rate(0)).scrub();
             assertThat(log.replica().damagedFrom()).isEmpty();
-            new Scrubber(() -> List.of(log), () -> Long.MAX_VALUE).scrub();
+            new Scrubber(() -> List.of(log), () -> rate(Long.MAX_VALUE)).scrub();
             assertThat(log.replica().damagedFrom()).hasValue(3);
         }
     }
