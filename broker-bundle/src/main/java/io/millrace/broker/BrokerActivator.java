@@ -29,12 +29,25 @@ public final class BrokerActivator implements BundleActivator {
         try (var _ = PluginScope.of(BrokerActivator.class.getClassLoader())) {
             server = BrokerServer.start(BrokerConfig.of(NodeConfig.of(context)));
         }
+        server.onExclusion(this::halt);
         cluster = context.registerService(Cluster.class, server.shared(), null);
         localLogs = context.registerService(LocalLogs.class, server.localLogs(), null);
         access = context.registerService(Access.class, server.access(), null);
         broker = context.registerService(Broker.class, server, null);
         meters = context.registerService(MeterSource.class, server.meters(), null);
         health = context.registerService(HealthCheck.class, server.health(), null);
+    }
+
+    /**
+     * A node that must not serve frees its address, so that clients go to the others. The framework is not stopped: that
+     * would fail a start that is under way with errors which bury the reason.
+     */
+    private void halt() {
+        try {
+            server.close();
+        } finally {
+            Runtime.getRuntime().halt(1);
+        }
     }
 
     @Override

@@ -7,10 +7,12 @@ import io.millrace.api.health.HealthCheck;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.broker.cluster.Cluster;
+import io.millrace.broker.cluster.Exclusion;
 import io.millrace.broker.cluster.Joining;
 import io.millrace.broker.cluster.Membership;
 import io.millrace.broker.cluster.NodeClients;
 import io.millrace.broker.cluster.Place;
+import io.millrace.broker.cluster.Rejoin;
 import io.millrace.broker.cluster.StorageEvidence;
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.coordinator.CoordinatorSettings;
@@ -26,6 +28,7 @@ import io.millrace.broker.network.Listener;
 import io.millrace.broker.network.NetworkMemory;
 import io.millrace.broker.peer.KafkaCall;
 import io.millrace.broker.peer.PeerServer;
+import io.millrace.broker.peer.Signpost;
 import io.millrace.broker.peer.Visit;
 import io.millrace.broker.quota.Quotas;
 import io.millrace.broker.replica.StaticThrottleRates;
@@ -109,6 +112,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             checkAlone(security, config.join().map(join -> "cluster.join=" + join));
             AtomicReference<Joining> joining = new AtomicReference<>();
             DataFolder folder = opened(parts, DataFolder.open(config.data(), config.givenNodeId(), () -> identity(config, security, clients.getFirst(), joining)));
+            Exclusion.requireNone(config.data());
             NetworkMemory memory = config.memory();
             List<Listener> outer = new ArrayList<>();
             for (ClientListener one : clients) {
@@ -122,7 +126,8 @@ public final class BrokerServer implements Broker, AutoCloseable {
             String last = Cluster.lastAddress(folder.quorum());
             LogStore store = opened(parts, LogStore.open(dirs, config.logs(settings), clock));
             StorageEvidence storage = new StorageEvidence(folder.quorum().getParent(), store);
-            if (last != null) {
+            boolean rejoins = last == null && Rejoin.isPending(folder.quorum());
+            if (last != null || rejoins) {
                 storage.recordRecovery();
             }
             HostPort told = BrokerConfig.advertised(clients.getFirst(), listener.address());
@@ -134,6 +139,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     storage, security.nodes());
             ClusterMetadata metadata;
             Cluster cluster;
+            if (rejoins) {
+                joining.set(Rejoin.ask(folder.quorum(), folder.clusterId(), config.join(), security.nodes()));
+            }
+            if (joining.get() != null) {
+                joining.get().lineage().write(config.data());
+            }
             checkJoin(config, folder, joining.get() != null || last != null);
             if (joining.get() != null || last != null) {
                 metadata = opened(parts, ClusterMetadata.ofSeveral(folder.clusterId(), self, store, settings));
@@ -146,7 +157,9 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     // The first attempt was refused, or interrupted.
                     config.join().ifPresent(join -> joining.set(Joining.ask(join, security.nodes())));
                 }
-                cluster.enter(joining.get() == null ? List.of() : joining.get().seeds());
+                try (Signpost _ = new Signpost(listener::poll, security.entrance(clients.getFirst(), cluster::door).tls(), place.peers(), () -> cluster.missingMajority().isPresent())) {
+                    cluster.enter(joining.get() == null ? List.of() : joining.get().seeds(), config.join());
+                }
             } else {
                 metadata = opened(parts, ClusterMetadata.open(folder.clusterId(), self, folder.metadataJournal(), store, settings));
                 cluster = opened(parts, Cluster.alone(place, metadata));
@@ -171,7 +184,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             Handlers handlers = Handlers.of(metadata, config.cameOut(clients.getFirst(), listener.address(), ListenerFacts.of(clients, outer, security), toNodes,
                     self.id(), dirs), coordinators.transactions(),
                     Stream.concat(coordinators.handlers().stream(), Stream.of(new DescribeQuorum(self.id(), cluster::quorum, others),
-                            new UnregisterBroker(metadata, cluster::forget))).toList(), security.authorizer());
+                            new UnregisterBroker(metadata, cluster::forget, cluster::missingMajority))).toList(), security.authorizer());
             Quotas quotas = new Quotas(() -> metadata.image().quotas(), config.quotaWindows());
             for (int i = 0; i < clients.size(); i++) {
                 HostPort toThese = BrokerConfig.advertised(clients.get(i), outer.get(i).address());
@@ -244,7 +257,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
         security.checkName(config.hostToNodes(first));
         Joining asked = Joining.ask(config.join().get(), security.nodes());
         joining.set(asked);
-        return new DataFolder.Identity(asked.clusterId(), config.givenNodeId().orElse(asked.node()), true);
+        return new DataFolder.Identity(asked.lineage().clusterId(), config.givenNodeId().orElse(asked.node()), true);
     }
 
     private static <P extends AutoCloseable> P opened(Deque<AutoCloseable> parts, P part) {
@@ -315,7 +328,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
     public HealthCheck health() {
         HealthCheck logs = new LogHealth(store);
         HealthCheck cleaning = cleaner == null ? List::of : new CleanerHealth(cleaner);
-        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, security.health()).flatMap(check -> check.findings().stream()).toList();
+        return () -> Stream.of(logs, new ReplicationHealth(metadata), cleaning, cluster::findings, security.health()).flatMap(check -> check.findings().stream()).toList();
+    }
+
+    /** @see Cluster#onExclusion */
+    void onExclusion(Runnable stop) {
+        cluster.onExclusion(stop);
     }
 
     /** Absent if {@code log.cleaner.enable=false}. */

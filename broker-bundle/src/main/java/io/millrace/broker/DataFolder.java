@@ -57,6 +57,17 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
+    /** @throws IllegalStateException if no node has ever run on it, or one does now */
+    static DataFolder ofStoppedNode(Path path) {
+        Supplier<IllegalStateException> none = () -> new IllegalStateException("there is no data of a node in " + path.toAbsolutePath().getParent() + "; name its directory with --data DIR");
+        if (Files.notExists(path.resolve(IDENTITY))) {
+            throw none.get();
+        }
+        return open(path, OptionalInt.empty(), () -> {
+            throw none.get();
+        });
+    }
+
     private static String reason(Exception failed) {
         return failed instanceof AccessDeniedException denied ? denied.getFile() + " is not writable" : failed.toString();
     }

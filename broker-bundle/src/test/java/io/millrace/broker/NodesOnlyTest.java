@@ -126,7 +126,7 @@ class NodesOnlyTest {
                 folder.resolve("ours/node.key").toString()));
         try (BrokerServer first = BrokerServer.start(BrokerConfig.with(folder.resolve("first"), settings))) {
             Joining joining = Joining.ask(first.advertised(), member);
-            assertThat(joining.clusterId()).isEqualTo(first.clusterId());
+            assertThat(joining.lineage().clusterId()).isEqualTo(first.clusterId());
             assertThat(first.shared().isShared()).isTrue();
             PeerStream stream = PeerServer.call(PeerLinks.parse(joining.seeds().getFirst()), hello(Hello.Purpose.KAFKA), member);
             stream.write(Visit.OWN.bytes());

@@ -1,5 +1,7 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.api.health.HealthCheck.Finding;
+import io.millrace.api.health.HealthCheck.State;
 import io.millrace.broker.cluster.AgreedImages.Replayed;
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.Registration;
@@ -22,8 +24,11 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -36,6 +41,8 @@ import org.slf4j.LoggerFactory;
 public final class Cluster implements PeerServer.Host, CallHost.Service, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
+    /** Longer than an election or a change of the voters takes. */
+    private static final long QUORUM_WAIT_MILLIS = 5_000;
 
     /** Who come from other nodes to speak the Kafka protocol. */
     public interface Visits extends AutoCloseable {
@@ -52,6 +59,9 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
 
     private final Place place;
     private final ClusterMetadata metadata;
+    private final Lineage lineage;
+    private final Exclusion exclusion;
+    private final Discovery discovery;
     private final Uuid incarnation = Uuid.randomUuid();
     private final List<Runnable> leaseListeners = new CopyOnWriteArrayList<>();
     /** Numbers of nodes that are about to register. Guarded by the monitor. */
@@ -69,6 +79,10 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     private Cluster(Place place, ClusterMetadata metadata) {
         this.place = place;
         this.metadata = metadata;
+        this.lineage = Lineage.read(place.quorum().getParent(), place.clusterId());
+        this.exclusion = new Exclusion(place.quorum().getParent());
+        this.discovery = new Discovery(place, lineage, exclusion, () -> node, () -> member == null ? new Member(place.node(), incarnation, place.peers(), false) : member);
+        exclusion.then(this::leaseChanged);
     }
 
     /** Where the node listened for others when it ran last, as one of several; null if it was alone. @param quorum as {@link Place#quorum} */
@@ -92,7 +106,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         Member self = Quorum.self(place.quorum()).map(known -> new Member(place.node(), known.id(), place.peers(), known.votes()))
                 .orElseGet(() -> new Member(place.node(), Uuid.randomUuid(), place.peers(), false));
         cluster.member = self;
-        cluster.node = new ClusterNode(place, metadata, cluster::leaseChanged,
+        cluster.node = new ClusterNode(place, cluster.lineage, metadata, cluster::leaseChanged,
                 (machine, link) -> isThere ? Quorum.open(place.quorum(), self, machine, link) : Quorum.join(place.quorum(), self, machine, link));
         return cluster;
     }
@@ -101,15 +115,18 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
      * Blocks until the node is registered, knows everything that was agreed on before, and follows it.
      *
      * @param seeds where nodes of the cluster listen for others, as long as this one does not know them itself
+     * @param join  where clients reach a node of the cluster, in case the addresses that this one knows have changed
      * @throws IllegalStateException if it is not let in; the message names the mend
      */
-    public void enter(List<String> seeds) {
+    public void enter(List<String> seeds, Optional<String> join) {
         try {
+            discovery.start(join);
             place.storage().registering(incarnation);
-            node.register(this::arrival, seeds);
+            node.register(this::arrival, seeds, exclusion);
             place.storage().registered(incarnation);
             node.controlling().registered();
             Membership.record(place.quorum());
+            Rejoin.done(place.quorum());
             Replayed replayed = node.images().endReplay();
             metadata.begin(node.shared(), replayed.agreed().image(), replayed.deleted());
             node.images().follow(replayed.agreed());
@@ -138,7 +155,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             Member self = new Member(place.node(), Uuid.randomUuid(), place.peers(), true);
             place.storage().registering(incarnation);
             metadata.share(records -> {
-                ClusterNode founded = new ClusterNode(place, metadata, this::leaseChanged,
+                ClusterNode founded = new ClusterNode(place, lineage, metadata, this::leaseChanged,
                         (machine, link) -> Quorum.found(place.quorum(), self, MetadataBytes.of(0, records), machine, link));
                 founded.images().follow(founded.images().endReplay().agreed());
                 founded.lease().begin();
@@ -151,6 +168,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             place.storage().registered(incarnation);
             node.controlling().registered();
             Membership.record(place.quorum());
+            discovery.start(Optional.empty());
             LOG.info("this node is not alone any more: others can join cluster {}", place.clusterId());
         }
         return node;
@@ -158,9 +176,13 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
 
     @Override
     public void check(Hello hello) throws RefusedException {
-        if (!hello.clusterId().isEmpty() && !hello.clusterId().equals(place.clusterId())) {
-            throw new RefusedException("this is a node of cluster " + place.clusterId() + ", not of " + hello.clusterId()
-                    + "; to join, begin with an empty data folder");
+        if (!hello.clusterId().isEmpty() && !hello.clusterId().equals(lineage.name())) {
+            throw new RefusedException("this is a node of cluster " + lineage.name() + ", and node " + hello.node() + " calls as one of " + hello.clusterId()
+                    + "; see docs/cluster-recovery.md");
+        }
+        Optional<String> excluded = exclusion.reason();
+        if (excluded.isPresent()) {
+            throw new RefusedException(excluded.get());
         }
         if (hello.purpose() != Hello.Purpose.CALLS && node == null) {
             throw new RefusedException("this node is alone");
@@ -205,9 +227,16 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     }
 
     @Override
-    public byte[] answer(Hello from, Call call, ByteBuffer question) throws IOException {
+    public byte[] answer(Hello from, Call call, ByteBuffer question) throws IOException, InterruptedException {
         if (call == Call.INTRODUCE) {
-            return introduce(found()).bytes();
+            ClusterNode known = found();
+            if (!await(() -> known.quorum().leader().isPresent())) {
+                throw new RefusedException("its cluster has no leader: " + Majority.awaitedBy(known.quorum()));
+            }
+            return introduce(known).bytes();
+        }
+        if (call == Call.GREET) {
+            return discovery.answer(Greeting.read(question)).bytes();
         }
         if (call == Call.ALIVE) {
             return new byte[0];
@@ -231,7 +260,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
                 yield ByteBuffer.allocate(Integer.BYTES).putInt(visiting == null ? 0 : visits().port(question.getInt())).array();
             }
             case LOG_INFO -> known.describeLogs(question);
-            case QUORUM, INTRODUCE, ALIVE -> throw new RefusedException(call + " has no answer");
+            case QUORUM, INTRODUCE, GREET, ALIVE -> throw new RefusedException(call + " has no answer");
         };
     }
 
@@ -246,7 +275,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         promised.add(free);
         Set<String> addresses = new LinkedHashSet<>(List.of(place.peers()));
         known.quorum().members().stream().map(Member::address).forEach(addresses::add);
-        return new Introduction(place.clusterId(), free, List.copyOf(addresses), System.currentTimeMillis());
+        return new Introduction(lineage, free, List.copyOf(addresses), System.currentTimeMillis());
     }
 
     /** Who come from other nodes can be served from now on. @param who made when the first one comes */
@@ -307,7 +336,24 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     /** Whether this node may lead partitions: it is alone, or has a lease. */
     public boolean mayLead() {
         ClusterNode known = node;
-        return known == null || known.lease().isValid();
+        return exclusion.reason().isEmpty() && (known == null || known.lease().isValid());
+    }
+
+    /** Has {@code stop} run, on a thread of its own, when this node learns that it must not serve; it leads nothing from then on. */
+    public void onExclusion(Runnable stop) {
+        exclusion.then(stop);
+    }
+
+    /** What the quorum waits for, and the ways out; empty if this node knows its leader, or is alone. */
+    public Optional<String> missingMajority() {
+        return Optional.ofNullable(node).map(ClusterNode::quorum).filter(quorum -> quorum.leader().isEmpty()).map(Majority::awaitedBy);
+    }
+
+    /** Why this node does not serve, if the cause lies in the cluster. */
+    public List<Finding> findings() {
+        return exclusion.reason().map(why -> new Finding("cluster", "membership", State.FAILED, why))
+                .or(() -> missingMajority().filter(_ -> !mayLead()).map(why -> new Finding("cluster", "quorum", State.DEGRADED, "the cluster has no leader: " + why)))
+                .stream().toList();
     }
 
     /** Who agrees on the metadata; a node that is alone agrees with itself. */
@@ -323,16 +369,32 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
                         one.caughtUp())).toList());
     }
 
-    /** The node has no part in agreeing on the metadata any more. Does not wait for that. */
+    /** Waits a moment until the quorum has followed the removal of a node, so that the next node can be stopped right away. */
     public void forget(int gone) {
         ClusterNode known = node;
-        if (known != null) {
-            known.quorum().remove(gone).whenComplete((_, failed) -> {
-                if (failed != null) {
-                    LOG.warn("node {} is still counted among those who agree on the metadata: {}", gone, failed.toString());
-                }
-            });
+        if (known == null) {
+            return;
         }
+        // The controller does it anyway, unless it is of an earlier release.
+        known.quorum().remove(gone).orTimeout(QUORUM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        try {
+            if (!await(() -> Voters.areSettledWithout(gone, known.quorum().members()))) {
+                LOG.warn("node {} is unregistered, and the voters have not changed accordingly yet; the controller goes on trying", gone);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static boolean await(BooleanSupplier reached) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(QUORUM_WAIT_MILLIS);
+        while (!reached.getAsBoolean()) {
+            if (System.nanoTime() - end > 0) {
+                return false;
+            }
+            Thread.sleep(10);
+        }
+        return true;
     }
 
     /** Has others lead what this node leads, before it stops. */
@@ -345,6 +407,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
 
     @Override
     public void close() {
+        discovery.close();
         Visits served = visits;
         if (served != null) {
             served.close();

@@ -57,7 +57,7 @@ final class ClusterNode implements AutoCloseable {
         Quorum open(AgreedImages machine, Link link);
     }
 
-    private final String clusterId;
+    private final String clusterName;
     private final int self;
     private final PeerLinks links;
     private final Recognition recognition;
@@ -75,8 +75,8 @@ final class ClusterNode implements AutoCloseable {
      * @param metadata     follows the changes once it is told where to begin
      * @param leaseChanged run when this node has a lease, or has none any more
      */
-    ClusterNode(Place place, ClusterMetadata metadata, Runnable leaseChanged, Opening opening) {
-        this.clusterId = place.clusterId();
+    ClusterNode(Place place, Lineage lineage, ClusterMetadata metadata, Runnable leaseChanged, Opening opening) {
+        this.clusterName = lineage.name();
         this.self = place.node();
         this.recognition = place.recognition();
         this.links = new PeerLinks(() -> hello(Hello.Purpose.CALLS), recognition);
@@ -102,7 +102,7 @@ final class ClusterNode implements AutoCloseable {
     }
 
     private Hello hello(Hello.Purpose purpose) {
-        return new Hello(purpose, clusterId, self, epoch());
+        return new Hello(purpose, clusterName, self, epoch());
     }
 
     /** Of this node's registration; -1 if there is none. */
@@ -170,28 +170,34 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /** Blocks until the node is registered and knows everything that was agreed on before. */
-    void register(LongFunction<Arrival> arrivals, List<String> seeds) throws InterruptedException, RefusedException {
+    void register(LongFunction<Arrival> arrivals, List<String> seeds, Exclusion exclusion) throws InterruptedException, RefusedException {
         long began = System.nanoTime();
         long told = began;
         Arrival arrival = arrivals.apply(epoch());
         while (!isRegistered(arrival)) {
             images.requireReadable();
+            Optional<String> excluded = exclusion.reason();
+            if (excluded.isPresent()) {
+                throw new IllegalStateException(excluded.get());
+            }
             try {
                 ByteBuffer answer = ask(seeds, Call.REGISTER, arrival.bytes(), REGISTER_MILLIS);
                 // After the epoch.
                 Clocks.compare(System.currentTimeMillis(), answer.getLong(answer.position() + Long.BYTES), "the node that decides").ifPresent(LOG::warn);
             } catch (RefusedException refused) {
                 // The lease of the process before this one may not have ended yet.
-                if (!refused.getMessage().equals(NOT_CONTROLLER) && System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(2 * TIMES.granted())) {
+                if (refused.getMessage().equals(NOT_CONTROLLER)) {
+                    began = System.nanoTime();
+                } else if (System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(2 * TIMES.granted())) {
                     throw refused;
                 }
             } catch (IOException later) {
+                began = System.nanoTime();
                 LOG.debug("not registered yet: {}", later.toString());
             }
             if (System.nanoTime() - told > TimeUnit.SECONDS.toNanos(TELL_SECONDS)) {
                 told = System.nanoTime();
-                LOG.warn("this node waits for the others: more than half of the nodes that vote must be there ({})",
-                        quorum.members().stream().filter(Member::votes).map(Member::address).toList());
+                LOG.warn("this node waits for the others: {}", Majority.awaitedBy(quorum));
             }
             Thread.sleep(50);
             arrival = arrivals.apply(epoch());

@@ -13,12 +13,12 @@ import java.util.List;
 /**
  * What a node tells another one that wants to join.
  *
- * @param clusterId  of the cluster
+ * @param lineage    of the cluster
  * @param freeNode   a number that no node has, and that is promised to nobody else for the time being
  * @param members    where the nodes of the quorum listen for others
  * @param wallMillis of the node's clock
  */
-record Introduction(String clusterId, int freeNode, List<String> members, long wallMillis) {
+record Introduction(Lineage lineage, int freeNode, List<String> members, long wallMillis) {
 
     Introduction {
         members = List.copyOf(members);
@@ -28,13 +28,14 @@ record Introduction(String clusterId, int freeNode, List<String> members, long w
         try {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(bytes);
-            out.writeUTF(clusterId);
+            out.writeUTF(lineage.clusterId());
             out.writeInt(freeNode);
             out.writeInt(members.size());
             for (String member : members) {
                 out.writeUTF(member);
             }
             out.writeLong(wallMillis);
+            out.writeUTF(lineage.name());
             return bytes.toByteArray();
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -49,6 +50,8 @@ record Introduction(String clusterId, int freeNode, List<String> members, long w
         for (int left = in.readInt(); left > 0; left--) {
             members.add(in.readUTF());
         }
-        return new Introduction(clusterId, free, members, in.readLong());
+        long wallMillis = in.readLong();
+        // Earlier releases know no recoveries.
+        return new Introduction(Lineage.parse(in.available() == 0 ? clusterId : in.readUTF()), free, members, wallMillis);
     }
 }

@@ -13,6 +13,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,18 +33,18 @@ import org.slf4j.LoggerFactory;
 /**
  * The first words with a cluster, before this node is anybody.
  *
- * @param clusterId of the cluster
+ * @param lineage   of the cluster
  * @param node      the number that this node gets
  * @param seeds     where nodes of the cluster listen for others
  */
-public record Joining(String clusterId, int node, List<String> seeds) {
+public record Joining(Lineage lineage, int node, List<String> seeds) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
     private static final String PEERS = "cluster.listen";
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(5);
     private static final long ANSWER_MILLIS = 20_000;
     /** Who has no number yet. */
-    private static final Hello STRANGER = new Hello(Hello.Purpose.CALLS, "", -1, -1);
+    static final Hello STRANGER = new Hello(Hello.Purpose.CALLS, "", -1, -1);
 
     public Joining {
         seeds = List.copyOf(seeds);
@@ -57,13 +58,13 @@ public record Joining(String clusterId, int node, List<String> seeds) {
      * @throws IllegalStateException if there is none, or it does not want another node; the message names the mend
      */
     public static Joining ask(String address, Recognition recognition) {
-        String peers = recognition.isClosed() ? door(address, recognition) : peers(address);
+        String peers = peerAddress(address, recognition);
         try (PeerLinks links = new PeerLinks(() -> STRANGER, recognition)) {
             Introduction told = Introduction.read(links.ask(peers, Call.INTRODUCE, new byte[0], ANSWER_MILLIS).get(ANSWER_MILLIS, TimeUnit.MILLISECONDS));
             Clocks.compare(System.currentTimeMillis(), told.wallMillis(), address).ifPresent(wrong -> {
                 throw new IllegalStateException(wrong + ", then start again");
             });
-            return new Joining(told.clusterId(), told.freeNode(), told.members());
+            return new Joining(told.lineage(), told.freeNode(), told.members());
         } catch (ExecutionException failed) {
             String why = failed.getCause() instanceof RefusedException refused ? refused.getMessage()
                     : "its address for other nodes, " + peers + ", cannot be reached from here: " + failed.getCause().getMessage();
@@ -73,6 +74,36 @@ public record Joining(String clusterId, int node, List<String> seeds) {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the start was interrupted", stopped);
+        }
+    }
+
+    /**
+     * Where to call the cluster of the node that clients reach at that address.
+     *
+     * @throws IllegalStateException if nobody says so; a {@link java.net.ConnectException} is its cause if nobody listens there
+     */
+    static String peerAddress(String address, Recognition recognition) {
+        if (recognition.isClosed()) {
+            return door(address, recognition);
+        }
+        try {
+            return peers(address);
+        } catch (IllegalStateException noKafka) {
+            if (!(noKafka.getCause() instanceof EOFException)) {
+                throw noKafka;
+            }
+            // A node that waits for others hangs up on clients, and answers nodes.
+            return signposted(address).orElseThrow(() -> noKafka);
+        }
+    }
+
+    private static Optional<String> signposted(String address) {
+        try (PeerStream _ = PeerServer.call(PeerLinks.parse(address), STRANGER, Recognition.NONE)) {
+            return Optional.of(address);
+        } catch (ElsewhereException known) {
+            return Optional.of(known.address());
+        } catch (IOException _) {
+            return Optional.empty();
         }
     }
 
@@ -101,16 +132,18 @@ public record Joining(String clusterId, int node, List<String> seeds) {
     private static String peers(String address) {
         try (KafkaCall node = KafkaCall.connect(PeerLinks.parse(address))) {
             MetadataResponse nodes = (MetadataResponse) node.send(new MetadataRequest(new MetadataRequestData().setTopics(List.of()), (short) 9), FIRST_ANSWER);
-            int id = nodes.controller() == null ? nodes.brokers().iterator().next().id() : nodes.controller().id();
-            DescribeConfigsResponse configs = (DescribeConfigsResponse) node.send(new DescribeConfigsRequest(new DescribeConfigsRequestData().setResources(List.of(
-                    new DescribeConfigsResource().setResourceType(ConfigResource.Type.BROKER.id()).setResourceName(Integer.toString(id))
-                            .setConfigurationKeys(List.of(PEERS)))), (short) 4), FIRST_ANSWER);
+            // A node answers for its own id only, and one that is cut off does not say which that is.
+            List<DescribeConfigsResource> all = nodes.brokers().stream().map(broker -> new DescribeConfigsResource().setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(broker.idString()).setConfigurationKeys(List.of(PEERS))).toList();
+            DescribeConfigsResponse configs = (DescribeConfigsResponse) node.send(new DescribeConfigsRequest(new DescribeConfigsRequestData().setResources(all), (short) 4),
+                    FIRST_ANSWER);
             for (DescribeConfigsResult result : configs.data().results()) {
                 if (!result.configs().isEmpty() && result.configs().getFirst().value() != null && !result.configs().getFirst().value().isEmpty()) {
                     return result.configs().getFirst().value();
                 }
             }
-            throw new IllegalStateException("cannot join " + address + ": that is no Millrace node, or one of a release that runs alone only");
+            throw new IllegalStateException("cannot join " + address + ": it does not say where other nodes connect. It is fenced by its cluster (see 'millrace status' there),"
+                    + " is no Millrace node, or one of a release that runs alone only");
         } catch (IOException | RuntimeException failed) {
             if (failed instanceof IllegalStateException told) {
                 throw told;

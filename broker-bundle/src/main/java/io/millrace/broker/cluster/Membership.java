@@ -19,11 +19,15 @@ public final class Membership {
 
     /** @throws IllegalStateException if the node was a member; to be called when its quorum directory is missing */
     public static void requireNone(Path quorum, String clusterId) {
-        if (Files.exists(marker(quorum))) {
+        if (isRecorded(quorum)) {
             throw new IllegalStateException("this node is a member of cluster " + clusterId + ", but its copy of the "
-                    + "cluster's metadata, " + quorum.toAbsolutePath() + ", is missing; start it with an empty data "
-                    + "directory and --join, and keep this directory until every partition is in sync again");
+                    + "cluster's metadata, " + quorum.toAbsolutePath() + ", is missing; run 'millrace cluster "
+                    + "recover --rejoin' and start it with --join, or start it with an empty data directory and --join");
         }
+    }
+
+    static boolean isRecorded(Path quorum) {
+        return Files.exists(marker(quorum));
     }
 
     /** A failure does not stop the node, which has to start on a full disk; the next start tries again. */

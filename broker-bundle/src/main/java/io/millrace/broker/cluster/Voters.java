@@ -52,6 +52,11 @@ final class Voters {
         };
     }
 
+    static boolean areSettledWithout(int node, List<Member> members) {
+        return members.stream().noneMatch(member -> member.node() == node)
+                && members.stream().filter(Member::votes).count() <= wanted(members.size());
+    }
+
     /** @return empty if the members are right, or no learner is there to be promoted */
     static Optional<Change> next(List<Member> members, IntPredicate registered, IntPredicate live) {
         Optional<Member> removed = members.stream().filter(member -> !registered.test(member.node())).findFirst();

@@ -5,9 +5,12 @@ import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.request.Answer;
 import io.millrace.broker.request.Call;
 import io.millrace.broker.request.Handler;
+import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -19,9 +22,14 @@ public final class UnregisterBroker implements Handler {
 
     private final ClusterMetadata metadata;
     private final IntConsumer quorum;
+    private final Supplier<Optional<String>> missingMajority;
 
-    /** @param quorum has the node leave those who agree on the metadata */
-    public UnregisterBroker(ClusterMetadata metadata, IntConsumer quorum) {
+    /**
+     * @param quorum          has the node leave those who agree on the metadata
+     * @param missingMajority what they wait for, if they have no leader
+     */
+    public UnregisterBroker(ClusterMetadata metadata, IntConsumer quorum, Supplier<Optional<String>> missingMajority) {
+        this.missingMajority = missingMajority;
         this.metadata = metadata;
         this.quorum = quorum;
     }
@@ -41,7 +49,10 @@ public final class UnregisterBroker implements Handler {
                 metadata.decide(now -> NodeRemoval.of(now, node));
                 quorum.accept(node);
             } catch (ApiException refused) {
-                response.setErrorCode(Errors.forException(refused).code()).setErrorMessage(refused.getMessage());
+                Optional<String> awaited = refused instanceof RetriableException ? missingMajority.get() : Optional.empty();
+                // Admin clients retry NOT_CONTROLLER and timeouts, and then report a timeout of their own without this text.
+                response.setErrorCode((awaited.isPresent() ? Errors.INVALID_REQUEST : Errors.forException(refused)).code())
+                        .setErrorMessage(awaited.map(why -> "node " + metadata.self().id() + " knows no leader of its cluster: " + why).orElse(refused.getMessage()));
             }
             return new UnregisterBrokerResponse(response);
         };

@@ -80,7 +80,7 @@ public final class ClusterImage {
     }
 
     /** That no node of several has taken. */
-    long nextProducerId() {
+    public long nextProducerId() {
         return nodes.nextProducerId();
     }
 

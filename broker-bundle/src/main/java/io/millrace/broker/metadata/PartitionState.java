@@ -99,7 +99,7 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
     }
 
     /** As this one, by a leader of that epoch. */
-    PartitionState withLeaderEpoch(int epoch) {
+    public PartitionState withLeaderEpoch(int epoch) {
         return epoch == leaderEpoch ? this : new PartitionState(replicas, adding, removing, isr, elr, lastKnownElr, leader, epoch, partitionEpoch);
     }
 }

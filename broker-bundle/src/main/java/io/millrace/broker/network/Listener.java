@@ -7,6 +7,7 @@ import io.millrace.broker.tls.TlsChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -128,6 +129,16 @@ public final class Listener implements AutoCloseable {
     /** What is told to those who connect here. To be asked once the listener accepts. */
     public Endpoint endpoint() {
         return endpoint;
+    }
+
+    /** Takes a connection to the first address, before {@link #accept}. @return null if there was none in time */
+    public SocketChannel poll(int millis) throws IOException {
+        try {
+            servers.getFirst().socket().setSoTimeout(millis);
+            return servers.getFirst().socket().accept().getChannel();
+        } catch (SocketTimeoutException _) {
+            return null;
+        }
     }
 
     /** Serves everybody, without encryption. @param told to those who connect here */

@@ -14,12 +14,14 @@ public enum Call {
     LEAVE(4),
     /** Where clients in the process of the node that is asked reach a certain node. */
     LEAD(5),
+    /** Who is at an address where a node is looked for, of whatever cluster. */
+    GREET(8),
     /** Whether the node hears who asks. */
     ALIVE(6),
     /** Where the node's logs of some offline partitions end. Asked from metadata version 1 on. */
     LOG_INFO(7);
 
-    private static final Call[] BY_NUMBER = values();
+    private static final Call[] ALL = values();
     private final byte number;
 
     Call(int number) {
@@ -32,6 +34,11 @@ public enum Call {
 
     /** @return null if a later release knows it */
     static Call of(byte number) {
-        return number >= 0 && number < BY_NUMBER.length ? BY_NUMBER[number] : null;
+        for (Call call : ALL) {
+            if (call.number == number) {
+                return call;
+            }
+        }
+        return null;
     }
 }

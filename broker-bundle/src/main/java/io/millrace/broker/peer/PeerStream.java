@@ -58,6 +58,11 @@ public final class PeerStream implements AutoCloseable {
         channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     }
 
+    /** Of anybody who has connected. @param tls null if nothing is encrypted */
+    static PeerStream over(SocketChannel channel, TlsChannel tls) {
+        return new PeerStream(channel, tls, NOTHING);
+    }
+
     /** Of a node that has connected. Blocks until it is known as one. */
     static PeerStream accepted(SocketChannel channel, Recognition recognition) throws IOException {
         set(channel);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.Uuid;
  */
 final class Store implements AutoCloseable {
 
-    static final String MEND = "if the other nodes are running, start this one with an empty data directory and --join; otherwise restore it from a backup";
+    static final String MEND = "if the other nodes are running, run 'millrace cluster recover --rejoin' and start this one with --join; otherwise restore it from a backup";
     private static final String INCOMPLETE = "incomplete";
     private static final byte VERSION = 1;
 

@@ -1,0 +1,193 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.metadata.NodeImage;
+import io.millrace.broker.metadata.NodeImage.Address;
+import io.millrace.broker.peer.Call;
+import io.millrace.broker.peer.PeerLinks;
+import io.millrace.broker.quorum.Member;
+import io.millrace.broker.quorum.Quorum;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for missing nodes and greets whoever is at their addresses: the controller looks for fenced nodes, and a node
+ * without a leader for all others. So members find each other at new addresses, and a node that must not serve is told
+ * so: one of the same cluster that a recovery left behind, or a wiped one that takes itself for a new cluster. Sends
+ * nothing while all nodes are there. Thread-safe.
+ */
+final class Discovery implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
+    /** Less than a node needs from binding its ports to serving, so that a wiped one is stopped before it takes records. */
+    private static final long TICK_MILLIS = 100;
+    private static final long IDLE_MILLIS = 500;
+    /** Between two greetings to an address where somebody listens; also longer than a usual election. */
+    private static final long PAUSE_MILLIS = 1_000;
+    private static final long ANSWER_MILLIS = 10_000;
+
+    /** @param isForClients whether it is a listener for clients, which tells where nodes connect */
+    private record Target(String address, boolean isForClients, String expected) {}
+
+    private final Place place;
+    private final Lineage lineage;
+    private final Exclusion exclusion;
+    private final Supplier<ClusterNode> several;
+    private final Supplier<Member> self;
+    /** Peer addresses that other members named. They are only tried: a member is believed only about itself. */
+    private final Set<String> hints = ConcurrentHashMap.newKeySet();
+    private final Set<Target> busy = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    /** @param several gives null as long as this node is alone */
+    Discovery(Place place, Lineage lineage, Exclusion exclusion, Supplier<ClusterNode> several, Supplier<Member> self) {
+        this.place = place;
+        this.lineage = lineage;
+        this.exclusion = exclusion;
+        this.several = several;
+        this.self = self;
+    }
+
+    /** To be called once the node is one of several. @param join where clients reach some other node, if it was given */
+    void start(Optional<String> join) {
+        Thread.ofVirtual().name("discovery").start(() -> {
+            try {
+                work(several.get(), join);
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private void work(ClusterNode node, Optional<String> join) throws InterruptedException {
+        long patience = TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
+        long led = System.nanoTime() - patience;
+        while (!closed && exclusion.reason().isEmpty()) {
+            if (node.quorum().leader().isPresent()) {
+                led = System.nanoTime();
+                hints.clear();
+            }
+            List<Target> targets = System.nanoTime() - led >= patience ? all(node, join) : fenced(node);
+            for (Target target : targets) {
+                if (busy.add(target)) {
+                    Thread.ofVirtual().name("greeting of " + target.address).start(() -> visit(target));
+                }
+            }
+            Thread.sleep(targets.isEmpty() ? IDLE_MILLIS : TICK_MILLIS);
+        }
+    }
+
+    private List<Target> fenced(ClusterNode node) {
+        List<Target> targets = new ArrayList<>();
+        if (node.controlling().isLeading()) {
+            node.images().image().nodes().all().stream()
+                    .filter(NodeImage::fenced)
+                    .forEach(missing -> add(node, missing.id(), targets));
+        }
+        return targets;
+    }
+
+    private List<Target> all(ClusterNode node, Optional<String> join) {
+        List<Target> targets = new ArrayList<>();
+        node.quorum().members().forEach(member -> add(node, member.node(), targets));
+        hints.forEach(hint -> targets.add(new Target(hint, false, "")));
+        join.ifPresent(address -> targets.add(new Target(address, true, "")));
+        return targets;
+    }
+
+    private void add(ClusterNode node, int other, List<Target> targets) {
+        if (other == place.node()) {
+            return;
+        }
+        Optional<String> clients = node.images().image().nodes().node(other)
+                .flatMap(known -> known.addresses().stream().findFirst())
+                .map(Discovery::text);
+        node.address(other).ifPresent(address -> targets.add(new Target(address, false, clients.orElse(""))));
+        // A wiped node has forgotten the port that it chose for peers.
+        clients.ifPresent(address -> targets.add(new Target(address, true, address)));
+    }
+
+    private void visit(Target target) {
+        try {
+            if (greet(target)) {
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        } finally {
+            busy.remove(target);
+        }
+    }
+
+    /** @return whether anything listens there */
+    private boolean greet(Target target) throws InterruptedException {
+        try (PeerLinks links = new PeerLinks(() -> Joining.STRANGER, place.recognition())) {
+            String address = target.isForClients ? Joining.peerAddress(target.address, place.recognition()) : target.address;
+            heard(Greeting.read(links.ask(address, Call.GREET, greeting(target.expected).bytes(), ANSWER_MILLIS).get()));
+            return true;
+        } catch (ExecutionException | IOException | RuntimeException failed) {
+            LOG.trace("no greeting from {}: {}", target.address, failed.toString());
+            return !(failed.getCause() instanceof ConnectException);
+        }
+    }
+
+    /** The answer to another node's greeting. */
+    Greeting answer(Greeting other) {
+        heard(other);
+        return greeting("");
+    }
+
+    private Greeting greeting(String expected) {
+        ClusterNode node = several.get();
+        List<String> peers = node == null ? List.of() : node.quorum().members().stream().map(Member::address).toList();
+        return new Greeting(lineage, self.get(), clients(), expected, peers);
+    }
+
+    private void heard(Greeting other) {
+        if (closed) {
+            return;
+        }
+        ClusterNode node = several.get();
+        if (node == null) {
+            if (other.expected().equals(clients())) {
+                exclusion.displaces(other);
+            }
+        } else if (lineage.equals(other.lineage())) {
+            Quorum quorum = node.quorum();
+            if (quorum.members().stream().anyMatch(member -> member.id().equals(other.sender().id()))
+                    && !other.sender().id().equals(self.get().id())) {
+                quorum.locate(other.sender());
+            }
+            other.peers().stream().filter(peer -> !peer.equals(place.peers())).forEach(hints::add);
+        } else if (lineage.yieldsTo(other.lineage()) && !isCopyOfALiveNode(node, other.sender())) {
+            exclusion.supersededBy(other, lineage.leadsTo(other.lineage()));
+        }
+    }
+
+    /** A backup that somebody recovered elsewhere, say for a test, does not stop the cluster in which the original runs. */
+    private static boolean isCopyOfALiveNode(ClusterNode node, Member sender) {
+        return node.lease().isValid() && node.images().image().nodes().isLive(sender.node());
+    }
+
+    private String clients() {
+        return text(place.clients().getFirst());
+    }
+
+    private static String text(Address address) {
+        return (address.host().contains(":") ? "[" + address.host() + "]" : address.host()) + ":" + address.port();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,69 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.broker.quorum.Member;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * What a node says to whoever is at an address where it looks for another node, and what that one answers.
+ *
+ * @param sender   its copy of the quorum's log and its peer address
+ * @param clients  where clients reach the sender
+ * @param expected where the sender's metadata sends clients to reach the node that it looks for; empty if unknown
+ * @param peers    where the sender believes the members to be
+ */
+record Greeting(Lineage lineage, Member sender, String clients, String expected, List<String> peers) {
+
+    private static final int MOST_PEERS = 1_000;
+
+    Greeting {
+        peers = List.copyOf(peers);
+    }
+
+    byte[] bytes() {
+        try {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            DataOutputStream out = new DataOutputStream(bytes);
+            out.writeUTF(lineage.name());
+            out.writeInt(sender.node());
+            out.writeLong(sender.id().getMostSignificantBits());
+            out.writeLong(sender.id().getLeastSignificantBits());
+            out.writeUTF(sender.address());
+            out.writeUTF(clients);
+            out.writeUTF(expected);
+            out.writeInt(peers.size());
+            for (String peer : peers) {
+                out.writeUTF(peer);
+            }
+            return bytes.toByteArray();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    static Greeting read(ByteBuffer bytes) throws IOException {
+        DataInputStream in = new DataInputStream(
+                new ByteArrayInputStream(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining()));
+        Lineage lineage = Lineage.parse(in.readUTF());
+        Member sender = new Member(in.readInt(), new Uuid(in.readLong(), in.readLong()), in.readUTF(), false);
+        String clients = in.readUTF();
+        String expected = in.readUTF();
+        int count = in.readInt();
+        if (count > MOST_PEERS) {
+            throw new IOException("a greeting names " + count + " nodes; at most " + MOST_PEERS + " are allowed");
+        }
+        List<String> peers = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            peers.add(in.readUTF());
+        }
+        return new Greeting(lineage, sender, clients, expected, peers);
+    }
+}

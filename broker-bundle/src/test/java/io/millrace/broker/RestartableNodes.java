@@ -1,0 +1,181 @@
+package io.millrace.broker;
+
+import io.millrace.api.port.FreePort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** Nodes in this process, numbered from 1, that keep their directories and client addresses until told otherwise. */
+final class RestartableNodes implements AutoCloseable {
+
+    private final Path directory;
+    private final Map<String, String> common = new HashMap<>();
+    private final Map<Integer, String> addresses = new ConcurrentHashMap<>();
+    private final Map<Integer, String> peerAddresses = new ConcurrentHashMap<>();
+    private final Map<Integer, BrokerServer> running = new ConcurrentHashMap<>();
+
+    RestartableNodes(Path directory, boolean secured) throws Exception {
+        this.directory = directory;
+        if (secured) {
+            common.putAll(new TestAuthority(directory.resolve("tls")).sign("node", "Millrace node"));
+            common.put("listen.protocol", "SASL_SSL");
+        }
+    }
+
+    Path data(int node) {
+        return directory.resolve("node-" + node);
+    }
+
+    String address(int node) {
+        return addresses.computeIfAbsent(node, _ -> freeAddress());
+    }
+
+    private static String freeAddress() {
+        try {
+            return "127.0.0.1:" + FreePort.find();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    BrokerServer node(int node) {
+        return running.get(node);
+    }
+
+    /** @param join the node to name by {@code --join}; 0 for none */
+    BrokerServer start(int node, int join) {
+        Map<String, String> settings = new HashMap<>(common);
+        settings.putAll(Map.of("listen", address(node), "node.id", Integer.toString(node),
+                "cluster.listen", peerAddresses.getOrDefault(node, ""), "cluster.join", join == 0 ? "" : address(join)));
+        running.put(node, BrokerServer.start(BrokerConfig.with(data(node), settings)));
+        return node(node);
+    }
+
+    Future<BrokerServer> launch(int node, int join) {
+        FutureTask<BrokerServer> start = new FutureTask<>(() -> start(node, join));
+        Thread.ofPlatform().daemon().start(start);
+        return start;
+    }
+
+    /** Nodes 1 to 3, all of which vote. */
+    void startThree() throws Exception {
+        start(1, 0);
+        start(2, 1);
+        start(3, 1);
+        try (Admin admin = admin(1)) {
+            await(() -> admin.describeMetadataQuorum().quorumInfo().get().voters().size() == 3);
+        }
+    }
+
+    void stop(int... nodes) {
+        for (int node : nodes) {
+            running.remove(node).close();
+        }
+    }
+
+    void move(int node) {
+        addresses.remove(node);
+        peerAddresses.put(node, freeAddress());
+    }
+
+    void wipe(int node) throws IOException {
+        Files.move(data(node), Files.createTempDirectory(directory, "wiped").resolve("data"));
+    }
+
+    /** @return what the command prints */
+    String recover(int node, boolean rejoin, boolean force) throws IOException {
+        List<String> lines = new ArrayList<>();
+        new RecoveryCommand(data(node), rejoin, force, lines::add).call();
+        return String.join("\n", lines);
+    }
+
+    private Map<String, Object> client(int node) {
+        return new HashMap<>(node(node).clientSettings("Platform:test"));
+    }
+
+    Admin admin(int node) {
+        return Admin.create(client(node));
+    }
+
+    /** A topic of one partition, with one record: its name. */
+    void create(String topic, Integer... replicas) throws Exception {
+        try (Admin admin = admin(replicas[0])) {
+            admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all().get();
+        }
+        write(replicas[0], topic, topic);
+    }
+
+    void write(int node, String topic, String value) throws Exception {
+        try (var producer = new KafkaProducer<>(client(node), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, value)).get();
+        }
+    }
+
+    List<String> read(int node, String topic) {
+        List<TopicPartition> partition = List.of(new TopicPartition(topic, 0));
+        List<String> values = new ArrayList<>();
+        try (var consumer = new KafkaConsumer<>(client(node), new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(partition);
+            consumer.seekToBeginning(partition);
+            long end = consumer.endOffsets(partition).get(partition.getFirst());
+            while (consumer.position(partition.getFirst()) < end) {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+            }
+        }
+        return values;
+    }
+
+    void awaitInSync(int node, String topic, int replicas) throws Exception {
+        try (Admin admin = admin(node)) {
+            await(() -> {
+                try {
+                    TopicPartitionInfo partition =
+                            admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().getFirst();
+                    return partition.leader() != null && partition.isr().size() == replicas;
+                } catch (ExecutionException e) {
+                    if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                        return false;
+                    }
+                    throw e;
+                }
+            });
+        }
+    }
+
+    /** The test's timeout ends it. */
+    static void await(Callable<Boolean> reached) throws Exception {
+        while (!reached.call()) {
+            LockSupport.parkNanos(10_000_000);
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(BrokerServer::close);
+    }
+}
