@@ -68,8 +68,13 @@ final class Millrace implements AutoCloseable {
 
     /** As {@link #startOn}, with more options. */
     static Millrace startOn(int kafka, Path data, List<String> options) {
+        return startRelease(home(), kafka, data, options);
+    }
+
+    /** As {@link #startOn}, of the distribution in that directory. */
+    static Millrace startRelease(Path home, int kafka, Path data, List<String> options) {
         int http = freePort();
-        List<String> line = new ArrayList<>(List.of(script().toString(), "start"));
+        List<String> line = new ArrayList<>(List.of(home.resolve("bin/millrace").toString(), "start"));
         line.addAll(List.of("--data", data.toString(), "--listen", "127.0.0.1:" + kafka, "--http", "127.0.0.1:" + http));
         line.addAll(options);
         Millrace millrace = run(line, data.toAbsolutePath().getParent(), kafka, http);
