@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.status.StatusSummary;
 import io.millrace.launcher.Instance;
 import java.io.IOException;
 import java.util.List;
@@ -9,10 +10,11 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-@Command(name = "status", mixinStandardHelpOptions = true, description = "Say what runs, where, and how it is.", exitCodeListHeading = "Exit code:%n",
+@Command(name = "status", mixinStandardHelpOptions = true, description = "Say what is wrong, and what runs where.", exitCodeListHeading = "Exit code:%n",
         exitCodeList = {"0:it runs, and nothing is wrong", "1:nothing runs there", "2:wrong usage",
-            Status.TROUBLED + ":it runs, and something is DEGRADED or FAILED; the table 'health' says what and why"})
+            Status.TROUBLED + ":it runs, and something is DEGRADED or FAILED; the first lines say what and why"})
 final class Status implements Callable<Integer> {
 
     static final int TROUBLED = 3;
@@ -24,11 +26,17 @@ final class Status implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    @Option(names = {"-a", "--all", "--verbose"}, description = "Everything: each health check, plugin and bundle.")
+    private boolean all;
+
     @Override
     public Integer call() throws IOException {
         Object status = target.rest().get("/status");
         if (output.isJson()) {
             output.whole(status);
+        } else if (!all && status instanceof Map<?, ?> fields) {
+            boolean isHere = target.url().isEmpty() && target.target().find().isPresent();
+            StatusSummary.of(fields, isHere ? target.target().data().toString() : null).forEach(System.out::println);
         } else {
             Optional<Instance> started = target.url().isPresent() ? Optional.empty() : target.target().find();
             if (started.isPresent()) {
@@ -47,7 +55,7 @@ final class Status implements Callable<Integer> {
         } else if (value instanceof List<?> items && !items.isEmpty() && items.getFirst() instanceof Map<?, ?> first) {
             Table table = new Table(first.keySet().stream().map(name -> indent + name).toArray(String[]::new));
             items.forEach(item -> table.row(((Map<?, ?>) item).values().stream().map(cell -> indent + (cell == null ? "" : cell)).toArray()));
-            table.print(System.out);
+            table.print(System.out, Integer.MAX_VALUE);
         } else if (value != null) {
             System.out.println(indent + value);
         }

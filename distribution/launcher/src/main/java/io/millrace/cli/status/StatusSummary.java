@@ -1,0 +1,149 @@
+package io.millrace.cli.status;
+
+import io.millrace.cli.record.Printable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The answer of {@code GET /status} on one screen. Problems come first and are never shortened; everything else is, to 24 lines of 100 columns. */
+public final class StatusSummary {
+
+    private static final int COLUMNS = 100;
+    /** One line of the screen is left for the prompt. */
+    private static final int LINES = 23;
+    private static final List<String> WORST_FIRST = List.of("FAILED", "DEGRADED", "STARTING");
+    private static final Set<String> PROBLEMS = Set.of("FAILED", "DEGRADED");
+    private static final int LAGGING_SHOWN = 5;
+
+    private final Map<?, ?> status;
+    private final List<Map<?, ?>> findings;
+    private final List<String> lines = new ArrayList<>();
+
+    private StatusSummary(Map<?, ?> status) {
+        this.status = status;
+        this.findings = objects(status.get("health"));
+    }
+
+    /** @param data the node's data directory; null if it is not on this machine */
+    public static List<String> of(Map<?, ?> status, String data) {
+        StatusSummary summary = new StatusSummary(status);
+        summary.problems();
+        summary.process(data);
+        summary.nodes();
+        summary.workloads();
+        summary.notes();
+        return summary.lines.stream().map(Printable::of).toList();
+    }
+
+    private void problems() {
+        lines.add("state: " + status.get("state"));
+        findings.stream().filter(finding -> PROBLEMS.contains(text(finding, "state")))
+                .sorted(Comparator.comparingInt(finding -> WORST_FIRST.indexOf(text(finding, "state")))).forEach(finding -> lines.addAll(whole(finding)));
+        List<Map<?, ?>> lagging = objects(status.get("lagging"));
+        if (!lagging.isEmpty()) {
+            lines.add("lagging:");
+            lagging.stream().limit(LAGGING_SHOWN).forEach(partition -> lines.add("  " + partition.get("topic") + " " + partition.get("partition")
+                    + "  leader=" + partition.get("leader") + "  " + partition.get("not_in_sync") + " not in sync"));
+            if (lagging.size() > LAGGING_SHOWN) {
+                lines.add("  and more; see --all");
+            }
+        }
+        int stuck = objects(status.get("stuck_plugin_threads")).size();
+        if (stuck > 0) {
+            lines.add(stuck + (stuck == 1 ? " thread" : " threads") + " of removed plugins did not end; see 'millrace plugin leaks'");
+        }
+        lines.add("");
+    }
+
+    /** Not wrapped, so that a command in it can be copied and a phrase can be searched for. */
+    private static List<String> whole(Map<?, ?> finding) {
+        String state = text(finding, "state");
+        String detail = text(finding, "detail");
+        String line = (state.equals("OK") ? "" : state + " ") + text(finding, "kind") + " " + text(finding, "name") + (detail.isEmpty() ? "" : ": " + detail);
+        return line.lines().map(part -> "  " + part).toList();
+    }
+
+    private void process(String data) {
+        Map<?, ?> listen = status.get("listen") instanceof Map<?, ?> addresses ? addresses : Map.of();
+        long uptime = status.get("uptime_ms") instanceof Number millis ? millis.longValue() : 0;
+        String http = text(listen, "http");
+        lines.add("Millrace runs as process " + status.get("pid") + ", version " + status.get("version") + ", up " + spelled(Duration.ofMillis(uptime)));
+        lines.add((listen.get("kafka") == null ? "" : "Kafka protocol on " + listen.get("kafka") + ", ") + "REST on " + (http.contains("://") ? http : "http://" + http));
+        if (data != null) {
+            lines.add("data in " + data);
+        }
+    }
+
+    private void nodes() {
+        List<Map<?, ?>> nodes = objects(status.get("nodes"));
+        if (!nodes.isEmpty()) {
+            lines.add("nodes: " + nodes.stream().filter(node -> Boolean.TRUE.equals(node.get("live"))).count() + " of " + nodes.size() + " live");
+        }
+        for (Map<?, ?> node : nodes) {
+            String start = "  " + node.get("id") + "  " + node.get("kafka") + "  " + (Boolean.TRUE.equals(node.get("live")) ? "live" : "GONE") + "  leads " + node.get("leads");
+            lines.add(node.get("duties") instanceof List<?> duties && !duties.isEmpty() ? fitted(start + "  runs ", duties.stream().map(String::valueOf).toList()) : start);
+        }
+        if (status.get("partitions") instanceof Map<?, ?> partitions) {
+            lines.add("partitions: " + partitions.get("all") + ", " + partitions.get("lacking_replicas") + " under-replicated, " + partitions.get("without_leader") + " without a leader");
+        }
+    }
+
+    private void workloads() {
+        for (String kind : List.of("connector", "job", "plugin")) {
+            List<String> names = findings.stream().filter(finding -> text(finding, "kind").equals(kind)).map(finding -> text(finding, "name")).sorted().toList();
+            if (!names.isEmpty()) {
+                lines.add(fitted(kind + "s (" + names.size() + "): ", names));
+            }
+        }
+    }
+
+    /** What is starting, and remarks on what is well: whole, and as many as the screen has room for. */
+    private void notes() {
+        List<Map<?, ?>> notes = findings.stream()
+                .filter(finding -> !PROBLEMS.contains(text(finding, "state")) && (!text(finding, "state").equals("OK") || !text(finding, "detail").isEmpty()))
+                .sorted(Comparator.comparing(finding -> text(finding, "state").equals("OK"))).toList();
+        int shown = 0;
+        if (!notes.isEmpty()) {
+            lines.add("notes:");
+        }
+        // The first one is shown even below a screenful of problems.
+        while (shown < notes.size() && (shown == 0 || height(lines) + height(whole(notes.get(shown))) < LINES)) {
+            lines.addAll(whole(notes.get(shown++)));
+        }
+        lines.add((shown < notes.size() ? "  and " + (notes.size() - shown) + " more. " : "") + "For details: millrace status --all");
+    }
+
+    private static int height(List<String> lines) {
+        return lines.stream().mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), COLUMNS))).sum();
+    }
+
+    /** As many of the names as fit the line. */
+    private static String fitted(String start, List<String> names) {
+        for (int count = Math.min(names.size(), COLUMNS); count > 0; count--) {
+            String line = start + names.stream().limit(count).collect(Collectors.joining(", ")) + (count < names.size() ? " and " + (names.size() - count) + " more" : "");
+            if (line.length() <= COLUMNS) {
+                return line;
+            }
+        }
+        return start + "see --all";
+    }
+
+    private static String spelled(Duration time) {
+        return time.toDays() > 0 ? time.toDays() + " d " + time.toHoursPart() + " h"
+                : time.toHours() > 0 ? time.toHours() + " h " + time.toMinutesPart() + " min"
+                : time.toMinutes() > 0 ? time.toMinutes() + " min" : time.toSeconds() + " s";
+    }
+
+    private static String text(Map<?, ?> fields, String name) {
+        return Objects.toString(fields.get(name), "");
+    }
+
+    private static List<Map<?, ?>> objects(Object list) {
+        return list instanceof List<?> items ? items.stream().filter(Map.class::isInstance).<Map<?, ?>>map(item -> (Map<?, ?>) item).toList() : List.of();
+    }
+}

@@ -1,0 +1,49 @@
+package io.millrace.cli.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class StatusSummaryTest {
+
+    private final List<Map<String, String>> health = new ArrayList<>();
+
+    private void find(String kind, String name, String state, String detail) {
+        health.add(Map.of("kind", kind, "name", name, "state", state, "detail", detail));
+    }
+
+    private List<String> summary(String state) {
+        List<String> duties = IntStream.range(0, 30).mapToObj(i -> "duty-" + i).toList();
+        List<?> nodes = IntStream.rangeClosed(1, 3).mapToObj(id -> Map.of("id", id, "kafka", "node" + id + ".example.org:9092", "live", true, "leads", 40, "duties", duties)).toList();
+        return StatusSummary.of(Map.of("version", "1.0.0", "pid", 4711, "uptime_ms", 90_000_000, "listen", Map.of("http", "127.0.0.1:8083", "kafka", "127.0.0.1:9092"),
+                "state", state, "health", health, "nodes", nodes, "partitions", Map.of("all", 120, "lacking_replicas", 0, "without_leader", 0)), "/var/lib/millrace");
+    }
+
+    @Test
+    void aHealthyClusterFitsOneScreenHoweverMuchItRuns() {
+        for (int i = 0; i < 200; i++) {
+            find("connector", "orders-" + i, "OK", "a remark");
+            find("task", "orders-" + i + "-0", "OK", "");
+            find("job", "totals-" + i, "OK", "");
+            find("plugin", "plugin-" + i, "OK", "");
+        }
+        assertThat(summary("OK")).hasSizeLessThan(24).allMatch(line -> line.length() <= 100).startsWith("state: OK")
+                .contains("nodes: 3 of 3 live", "  connector orders-0: a remark").anyMatch(line -> line.startsWith("connectors (200): orders-0, "))
+                .last().asString().contains("more", "--all");
+    }
+
+    @Test
+    void problemsComeFirstTheWorstOnTopAndAreNeverShortened() {
+        String advice = "it waits for a replica; ".repeat(20) + "run 'some command --with options'";
+        find("connector", "fine", "OK", "");
+        IntStream.range(0, 40).forEach(i -> find("partition", "orders-" + i, "DEGRADED", advice));
+        find("task", "sink-0", "FAILED", "no \u001b[2J table");
+        find("job", "totals", "STARTING", "waits for a topic");
+        assertThat(summary("FAILED")).startsWith("state: FAILED", "  FAILED task sink-0: no \\x1b[2J table", "  DEGRADED partition orders-0: " + advice)
+                .contains("  DEGRADED partition orders-39: " + advice, "  STARTING job totals: waits for a topic");
+    }
+}
