@@ -57,7 +57,15 @@ final class Capture implements Callable<Integer> {
         // Left open: the last of it runs when the process ends.
         ClassLoader loader = new URLClassLoader(jars(Distribution.home()), ClassLoader.getPlatformClassLoader());
         Thread.currentThread().setContextClassLoader(loader);
-        return changes(loader).apply(settings, System.out::println);
+        return changes(loader).apply(settings, Capture::print);
+    }
+
+    /** Ends the capture when its output is lost. */
+    private static void print(String line) {
+        System.out.println(line);
+        if (System.out.checkError()) {
+            throw new IllegalStateException("the capture ends, because its output cannot be written");
+        }
     }
 
     @Command(name = "show", mixinStandardHelpOptions = true, description = "Say what a connector captures, how far it is, and what it has on the server.")

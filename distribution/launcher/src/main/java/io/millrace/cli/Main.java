@@ -22,11 +22,16 @@ public final class Main implements Runnable {
     private CommandLine.Model.CommandSpec spec;
 
     public static void main(String[] arguments) {
-        System.exit(run(arguments));
+        // A node's exit code does not depend on its console.
+        if (arguments.length > 0 && (arguments[0].equals("start") || arguments[0].equals("demo")) && !Arrays.asList(arguments).contains("--background")) {
+            System.exit(run(arguments));
+        }
+        StandardOutput output = StandardOutput.install();
+        System.exit(output.exitCode(run(arguments), System.err));
     }
 
-    static int run(String... arguments) {
-        Start plain = PlainStart.of(arguments);
+    static int run(String... typed) {
+        Start plain = PlainStart.of(typed);
         if (plain != null) {
             try {
                 return plain.call();
@@ -35,6 +40,7 @@ public final class Main implements Runnable {
                 return 1;
             }
         }
+        String[] arguments = typed;
         CommandLine line = one(arguments);
         boolean isOne = line != null;
         return tellingVersion(isOne ? line : new CommandLine(new Main()))

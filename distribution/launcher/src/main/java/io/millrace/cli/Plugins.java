@@ -99,7 +99,7 @@ final class Plugins implements Runnable {
                 last = ((Number) fields.get("sequence")).longValue();
                 output.done(fields.get("at") + " " + PluginProgress.line(fields), fields);
             }
-        } while (follow);
+        } while (follow && !System.out.checkError());
         return 0;
     }
 

@@ -52,7 +52,7 @@ final class RecordLines {
         }
     }
 
-    /** Shows what was printed, and looks whether somebody still reads it: one that is piped into {@code head} ends here. */
+    /** Shows what was printed, and checks that it was written. {@link StandardOutput} tells a closed pipe from a full disk. */
     void flush() throws IOException {
         if (!waiting.isEmpty()) {
             for (ConsumerRecord<byte[], byte[]> record : converters.read(waiting)) {
@@ -62,6 +62,11 @@ final class RecordLines {
         }
         out.flush();
         closed = System.out.checkError();
+    }
+
+    /** Whether something that was printed may not have arrived. */
+    boolean isBroken() {
+        return closed;
     }
 
     boolean isFull() {

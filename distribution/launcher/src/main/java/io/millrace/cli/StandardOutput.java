@@ -1,0 +1,70 @@
+package io.millrace.cli;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.util.Objects;
+
+/** A command's standard output. It remembers the first write error, which {@link PrintStream} would swallow, so that the command can fail with it. Thread-safe. */
+final class StandardOutput extends OutputStream {
+
+    private final OutputStream target;
+    private IOException failure;
+
+    StandardOutput(OutputStream target) {
+        this.target = target;
+    }
+
+    /** Replaces {@link System#out}. */
+    static StandardOutput install() {
+        StandardOutput output = new StandardOutput(new FileOutputStream(FileDescriptor.out));
+        System.setOut(new PrintStream(output, true, System.out.charset()));
+        return output;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
+        // A later write could succeed, and leave a gap in the middle of the output.
+        if (failure != null) {
+            throw failure;
+        }
+        try {
+            target.write(bytes, offset, length);
+        } catch (IOException failed) {
+            failure = failed;
+            throw failed;
+        }
+    }
+
+    /** @return 1 if output was lost, else the command's own code. A reader that has left, as {@code head} does, is no failure. */
+    synchronized int exitCode(int ofCommand, PrintStream errors) {
+        if (failure == null || isBrokenPipe(failure)) {
+            return ofCommand;
+        }
+        errors.println("millrace: cannot write to the standard output: " + failure.getMessage() + "; the output is incomplete");
+        return 1;
+    }
+
+    /** Java reports no error number, and the message is in the user's language. So it is compared with that of a pipe broken on purpose. */
+    private static boolean isBrokenPipe(IOException failure) {
+        try {
+            Pipe pipe = Pipe.open();
+            pipe.source().close();
+            try (Pipe.SinkChannel sink = pipe.sink()) {
+                sink.write(ByteBuffer.allocate(1));
+            }
+            return false;
+        } catch (IOException broken) {
+            return Objects.equals(broken.getMessage(), failure.getMessage());
+        }
+    }
+}
