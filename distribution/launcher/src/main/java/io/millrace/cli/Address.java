@@ -31,6 +31,11 @@ record Address(String host, int port) {
         return host.equals("0.0.0.0") || host.equals("::") || host.equals("*") || host.equals("0:0:0:0:0:0:0:0") ? new Address(other, port) : this;
     }
 
+    /** By its text alone; no name is looked up. */
+    boolean isLoopback() {
+        return host.equalsIgnoreCase("localhost") || host.matches("127(\\.\\d+){3}") || host.equals("::1") || host.equals("0:0:0:0:0:0:0:1");
+    }
+
     /** Blocks for a few seconds at most. */
     boolean answers() {
         try (Socket socket = new Socket()) {

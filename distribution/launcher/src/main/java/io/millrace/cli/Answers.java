@@ -32,7 +32,7 @@ final class Answers {
         // Of the two the client's own constructor throws the outer one, which says nothing.
         Throwable cause = failure instanceof KafkaException && failure.getCause() instanceof KafkaException inner ? inner : failure;
         if (cause instanceof TimeoutException) {
-            return new IOException("no answer in time (" + firstLine(cause) + "); if the cluster wants TLS or a password, --client-config says so", cause);
+            return new IOException("no answer in time (" + firstLine(cause) + "); if the cluster requires TLS or a login, give --ca and --user, or --client-config", cause);
         }
         if (cause instanceof SslAuthenticationException && cause.getCause() != null) {
             return new IOException(firstLine(cause) + ": " + firstLine(cause.getCause()), cause);

@@ -11,30 +11,51 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The Kafka cluster that a command is a client of: the running platform, or any other one that is named. */
 final class KafkaTarget {
 
+    static final String CLIENT_ID = "millrace-cli";
     private static final int PORT = 9092;
     private static final String HERE = "localhost";
     private static final String ANSWER_MILLIS = "15000";
+    private static final String PROTOCOL = CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
+    private static final String SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
 
     @Mixin
     private RestTarget node;
 
-    @Option(names = {"-b", "--bootstrap"}, paramLabel = "HOST:PORT", description = "Any Kafka cluster instead: one or more of its brokers, separated by commas.")
+    @Option(names = {"-b", "--bootstrap", "--bootstrap-server", "--broker-list"}, paramLabel = "HOST:PORT",
+            description = "Any Kafka cluster instead: one or more of its brokers, separated by commas.")
     private String bootstrap;
 
-    @Option(names = "--client-config", paramLabel = "FILE", defaultValue = "${env:MILLRACE_CLIENT_CONFIG}",
+    @Option(names = {"--client-config", "--command-config", "--consumer.config", "--producer.config"}, paramLabel = "FILE", defaultValue = "${env:MILLRACE_CLIENT_CONFIG}",
             description = "Properties file with settings of Kafka's clients, such as those for TLS and passwords (default: $$MILLRACE_CLIENT_CONFIG).")
     private Path config;
 
+    /** Whether the node serves converters for a cluster that is named separately, and need not be its own. */
+    private boolean lendsConverters;
+    /** Null until it is asked for. */
+    private NodeCluster cluster;
+    /** Whether the address came from the user rather than from a node. */
+    private boolean isBrokerNamed;
+
     Admin admin() throws IOException {
-        return Admin.create(settings());
+        return admin(settings());
+    }
+
+    static Admin admin(Map<String, Object> settings) throws IOException {
+        try {
+            return Admin.create(settings);
+        } catch (KafkaException wrong) {
+            throw Answers.told(wrong);
+        }
     }
 
     /** @throws IOException if it is no platform of ours, or none answers */
@@ -42,19 +63,88 @@ final class KafkaTarget {
         if (bootstrap != null && !node.isNamed()) {
             throw new IOException("converters are plugins of a running Millrace; name one with --url in the place of --bootstrap, or beside it");
         }
+        lendsConverters = true;
         return node.rest();
     }
 
-    /** What every client is given; the user's file wins. */
+    /** For commands that use REST and the Kafka protocol, both of one cluster. */
+    Rest ownNode() throws IOException {
+        if (bootstrap != null && !node.isNamed()) {
+            throw new IOException("this command needs a running Millrace; name one with --url instead of --bootstrap, or beside it");
+        }
+        return node.rest();
+    }
+
+    /** A client of the cluster of {@link #ownNode}, whatever address the client's settings name. */
+    Admin ownAdmin() throws IOException {
+        return admin(settings(false));
+    }
+
+    /** After {@link #settings}: the topics of a node that runs on an external Kafka, which treats them like any others. */
+    Set<String> unmarkedInternalTopics() throws IOException {
+        if (cluster == null && !isBrokerNamed && node.url().isEmpty() && node.target().find().isPresent()) {
+            try {
+                cluster = NodeCluster.of(node.rest());
+            } catch (IOException _) {
+                // A secured node of another system user. Only the built-in broker is secured that way, and it marks its topics.
+                return Set.of();
+            }
+        }
+        return cluster == null ? Set.of() : cluster.unmarkedInternalTopics(node.rest());
+    }
+
+    /**
+     * What every client is given; the user's file wins. Blocks.
+     *
+     * @throws IOException also if the address leads to another cluster than the one that is named
+     */
     Map<String, Object> settings() throws IOException {
+        return settings(true);
+    }
+
+    private Map<String, Object> settings(boolean mayUseConfiguredServers) throws IOException {
         // The clients' own logging has nobody to talk to here: what matters comes as an exception.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
-        Map<String, Object> settings = new HashMap<>(Map.of("client.id", "millrace-cli", "metric.reporters", "", "enable.metrics.push", "false",
+        Map<String, Object> settings = new HashMap<>(Map.of("client.id", CLIENT_ID, "metric.reporters", "", "enable.metrics.push", "false",
                 "default.api.timeout.ms", ANSWER_MILLIS, "request.timeout.ms", ANSWER_MILLIS));
-        Map<String, String> given = config == null ? administrator() : file(config);
+        Map<String, String> given = config != null ? file(config) : node.namesUser() ? Map.of() : administrator();
+        String named = bootstrap != null ? bootstrap : node.isNamed() || !mayUseConfiguredServers ? null : given.get(SERVERS);
+        isBrokerNamed = named != null;
+        if (node.url().isPresent() && (named == null || node.isNamed() && !lendsConverters)) {
+            cluster = NodeCluster.of(node.rest());
+        }
+        List<Address> servers = named != null ? addresses(named, null) : ofNode();
+        Address first = servers.stream().filter(Address::answers).findFirst().orElseThrow(() -> unreachable(servers));
+        if (!given.containsKey(PROTOCOL)) {
+            settings.putAll(login(first));
+        }
         settings.putAll(given);
-        settings.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, servers(given.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)));
+        settings.put(SERVERS, told(servers));
+        if (cluster != null) {
+            ClusterIdentity.require(cluster.id(), node.url().orElseThrow(), settings);
+        } else if (isBrokerNamed && settings.getOrDefault(PROTOCOL, "PLAINTEXT").equals("PLAINTEXT")) {
+            ClusterIdentity.requireOne(first);
+        }
+        return settings;
+    }
+
+    /** The environment's login is for Millrace nodes; a broker that is named gets only what the command line says. */
+    private Map<String, String> login(Address server) throws IOException {
+        boolean isByUrl = node.url().isPresent() && (!isBrokerNamed || node.isNamed());
+        KafkaLogin login = node.kafkaLogin(isByUrl || !isBrokerNamed && node.target().find().isEmpty());
+        if (!login.isGiven()) {
+            return Map.of();
+        }
+        boolean expectsTls = !isByUrl || login.authority() != null || node.url().orElseThrow().startsWith("https://");
+        KafkaLogin.Listener listener = login.probe(server, expectsTls);
+        Map<String, String> settings = login.settings(listener);
+        if (!listener.isEncrypted() && login.authority() != null) {
+            if (isBrokerNamed && !isByUrl) {
+                throw new IOException(server + " is not encrypted, although --ca is given; leave out --ca, or name the cluster's TLS listener");
+            }
+            System.err.println("warning: the Kafka listener " + server + " is not encrypted and needs no login; --user and --ca apply to REST only");
+        }
         return settings;
     }
 
@@ -81,34 +171,31 @@ final class KafkaTarget {
         }
     }
 
-    /** One of them answers: the client itself would look for it for ever. */
-    private String servers(String configured) throws IOException {
-        String named = bootstrap != null ? bootstrap : node.isNamed() ? null : configured;
-        List<Address> servers = new ArrayList<>();
-        if (named != null) {
-            for (String each : named.split(",")) {
-                servers.add(Address.parse(each, PORT));
-            }
-        } else {
-            servers.add(platform());
+    private List<Address> ofNode() throws IOException {
+        Optional<String> url = node.url();
+        if (url.isPresent()) {
+            return addresses(cluster.bootstrap(), Address.parse(url.get(), PORT).host());
         }
-        if (servers.stream().noneMatch(Address::answers)) {
-            throw new IOException("nothing answers on " + told(servers) + (named == null ? "; start Millrace with 'millrace start --background', or name a cluster with --bootstrap"
-                    : "; is it the address of a running broker?"));
-        }
-        return told(servers);
+        Optional<Instance> started = node.target().find();
+        return started.isPresent() ? addresses(started.get().listen(), HERE) : List.of(new Address(HERE, PORT));
     }
 
-    private Address platform() throws IOException {
-        Optional<String> url = node.url();
-        if (url.isEmpty()) {
-            Optional<Instance> started = node.target().find();
-            return started.isPresent() ? Address.parse(started.get().listen(), PORT).reachedAs(HERE) : new Address(HERE, PORT);
+    /** @param host replaces a wildcard address; null to keep it */
+    private static List<Address> addresses(String list, String host) throws IOException {
+        List<Address> addresses = new ArrayList<>();
+        for (String each : list.split(",")) {
+            Address address = Address.parse(each, PORT);
+            addresses.add(host == null ? address : address.reachedAs(host));
         }
-        if (node.rest().get("/status") instanceof Map<?, ?> status && status.get("listen") instanceof Map<?, ?> listen && listen.get("kafka") != null) {
-            return Address.parse(listen.get("kafka").toString(), PORT).reachedAs(Address.parse(url.get(), PORT).host());
-        }
-        throw new IOException(url.get() + " does not tell where it speaks the Kafka protocol; is it Millrace? Name the broker with --bootstrap");
+        return addresses;
+    }
+
+    /** The client itself would look for them for ever. */
+    private IOException unreachable(List<Address> servers) {
+        String advice = isBrokerNamed ? "; is it the address of a running broker?"
+                : cluster != null ? ", the Kafka address of " + node.url().orElseThrow() + "; " + ClusterIdentity.ADVICE
+                : "; start Millrace with 'millrace start --background', or name a cluster with --bootstrap";
+        return new IOException("nothing answers on " + told(servers) + advice);
     }
 
     private static String told(List<Address> servers) {

@@ -18,6 +18,23 @@ final class Rest {
     private static final int CONNECT_MILLIS = 3_000;
     private static final int ANSWER_MILLIS = 120_000;
 
+    /** An answer with an error status. */
+    static final class Refusal extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        private final int status;
+
+        Refusal(int status, String message) {
+            super(message);
+            this.status = status;
+        }
+
+        int status() {
+            return status;
+        }
+    }
+
     private final String url;
     private final RestLogin login;
 
@@ -77,7 +94,7 @@ final class Rest {
                 }
             }
             try (InputStream body = connection.getErrorStream()) {
-                throw new IOException(complaint(status, body == null ? new byte[0] : body.readAllBytes()));
+                throw new Refusal(status, complaint(status, body == null ? new byte[0] : body.readAllBytes()));
             }
         } catch (java.net.HttpRetryException refused) {
             // What is sent as it is read cannot be sent again with a login.

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -16,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -56,16 +58,23 @@ record RestLogin(String authorization, Path authority, boolean isOwn) {
             connection.setRequestProperty("Authorization", authorization);
         }
         if (connection instanceof HttpsURLConnection encrypted && (authority != null || isOwn && isHere(connection))) {
-            try {
-                SSLContext context = SSLContext.getInstance("TLS");
-                context.init(null, authority == null ? new TrustManager[] {new OwnProcess()} : trusted(authority), null);
-                encrypted.setSSLSocketFactory(context.getSocketFactory());
-            } catch (GeneralSecurityException unusable) {
-                throw new IOException(authority + " cannot be used: " + unusable.getMessage() + "; name the PEM file of who signed the platform's certificate", unusable);
-            }
+            encrypted.setSSLSocketFactory(trusting(authority));
             if (authority == null) {
                 encrypted.setHostnameVerifier((_, _) -> true);
             }
+        }
+    }
+
+    /** @param authority PEM file; null to accept any certificate */
+    static SSLSocketFactory trusting(Path authority) throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, authority == null ? new TrustManager[] {new OwnProcess()} : trusted(authority), null);
+            return context.getSocketFactory();
+        } catch (NoSuchFileException _) {
+            throw new IOException("there is no file " + authority + ", which --ca names");
+        } catch (GeneralSecurityException unusable) {
+            throw new IOException(authority + " cannot be used: " + unusable.getMessage() + "; name the PEM file of who signed the platform's certificate", unusable);
         }
     }
 

@@ -20,7 +20,7 @@ final class RestTarget {
             description = "REST address of the running node, instead of its data folder (default: $$MILLRACE_URL, or " + DEFAULT + " if you started none).")
     private String url;
 
-    @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "Who asks, for a platform that is named by its address and has its clients log in "
+    @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "The login, for a node or broker that is named by its address "
             + "(default: $$MILLRACE_USER).")
     private String user;
 
@@ -57,6 +57,15 @@ final class RestTarget {
             throw new IOException(Target.nothingOn(target.data(), List.of()));
         }
         return new Rest(DEFAULT, RestLogin.of(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")));
+    }
+
+    boolean namesUser() {
+        return user != null;
+    }
+
+    /** @param withEnvironment whether variables stand in for missing options */
+    KafkaLogin kafkaLogin(boolean withEnvironment) {
+        return withEnvironment ? new KafkaLogin(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")) : new KafkaLogin(user, authority);
     }
 
     private static String given(String option, String variable) {

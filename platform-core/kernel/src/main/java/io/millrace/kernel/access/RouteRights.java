@@ -73,6 +73,7 @@ public final class RouteRights {
             routes(Right.CONFIGURATIONS, "GET /connectors?expand=info", "GET /connectors/*", "GET /connectors/*/config",
                     "GET /connectors/*/tasks", "GET /connectors/*/errors", "GET /jobs", "GET /jobs/*", "GET /jobs/*/plan",
                     "GET /admin/loggers", "GET /admin/loggers/*"),
+            routes(Right.OWN, "GET /status/kafka"),
             routes(Right.LOOK, "GET /console/data/node", "GET /", "GET /status", "GET /metrics", "GET /connectors", "GET /connectors/*/status",
                     "GET /connectors/*/tasks/*/status", "GET /connectors/*/metrics", "GET /connectors/*/health",
                     "GET /connectors/*/details", "GET /connectors/*/topics", "GET /connectors/*/offsets", "GET /connector-plugins",

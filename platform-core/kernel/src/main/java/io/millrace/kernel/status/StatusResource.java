@@ -16,12 +16,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.util.tracker.ServiceTracker;
 
-/** {@code GET /status}: what runs on this node and how it fares. */
+/** {@code GET /status}: what runs on this node and how it fares. {@code GET /status/kafka}: its Kafka cluster. */
 public final class StatusResource implements HttpResource, AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -67,11 +68,15 @@ public final class StatusResource implements HttpResource, AutoCloseable {
 
     @Override
     public HttpAnswer handle(HttpCall call) throws IOException {
-        if (call.path().size() > 1) {
+        boolean isKafka = call.path().equals(List.of("status", "kafka"));
+        if (call.path().size() > 1 && !isKafka) {
             throw new HttpError(404, "nothing is served at /" + String.join("/", call.path()));
         }
         if (!call.method().equals("GET")) {
             throw new HttpError(405, "method " + call.method() + " is not served at /status; GET tells the status");
+        }
+        if (isKafka) {
+            return kafka();
         }
         ObjectNode root = JSON.createObjectNode();
         root.put("version", context.getBundle().getVersion().toString());
@@ -108,6 +113,16 @@ public final class StatusResource implements HttpResource, AutoCloseable {
     public void close() {
         checks.close();
         brokers.close();
+    }
+
+    /** What a Kafka client needs to reach this node's cluster and to recognize it. It holds no more than a Metadata response does. */
+    private HttpAnswer kafka() throws IOException {
+        Broker broker = brokers.getService();
+        if (broker == null) {
+            throw new HttpError(503, "the node has no Kafka listener at the moment; see 'millrace status'");
+        }
+        return HttpAnswer.json(200, JSON.writeValueAsBytes(JSON.createObjectNode().put("cluster_id", broker.clusterId()).put("bootstrap", broker.advertised())
+                .put("external", broker.isForeign())));
     }
 
     private void listeners(ObjectNode listen) {

@@ -1,0 +1,105 @@
+package io.millrace.cli;
+
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.SaslHandshakeRequest;
+import org.apache.kafka.common.requests.SaslHandshakeResponse;
+
+/** Asks exactly one address one question, without credentials. Kafka's clients cannot: they go on to the addresses that brokers advertise. Every call blocks. */
+final class BrokerProbe {
+
+    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
+    /** The oldest version that Kafka 4 and every broker since 1.0 serve. */
+    private static final short METADATA_VERSION = 4;
+    private static final short HANDSHAKE_VERSION = 1;
+
+    /** @param brokers as they advertise themselves */
+    record Cluster(String id, List<Address> brokers) {}
+
+    private BrokerProbe() {}
+
+    /** @return empty if the address is no plaintext listener that answers without a login */
+    static Optional<Cluster> cluster(Address address) {
+        try (Socket socket = connect(address)) {
+            MetadataRequestData noTopics = new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
+            MetadataResponse response = (MetadataResponse) exchange(socket, new MetadataRequest(noTopics, METADATA_VERSION));
+            List<Address> brokers = response.brokers().stream().map(broker -> new Address(broker.host(), broker.port())).toList();
+            return Optional.ofNullable(response.clusterId()).map(id -> new Cluster(id, brokers));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * The SASL mechanisms that a listener offers; none if it needs no login.
+     *
+     * @param tls null to ask in plaintext
+     * @return empty if the listener speaks TLS and was asked in plaintext, or the other way round
+     * @throws IOException if it does not answer in time, or its certificate is not trusted
+     */
+    static Optional<List<String>> mechanisms(Address address, SSLSocketFactory tls, String preferred) throws IOException {
+        try (Socket plain = connect(address); Socket socket = tls == null ? plain : tls.createSocket(plain, address.host(), address.port(), true)) {
+            if (socket instanceof SSLSocket encrypted) {
+                encrypted.startHandshake();
+            }
+            SaslHandshakeResponse response = (SaslHandshakeResponse) exchange(socket,
+                    new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(preferred), HANDSHAKE_VERSION));
+            return Optional.of(response.error() == Errors.ILLEGAL_SASL_STATE ? List.of() : response.enabledMechanisms());
+        } catch (SocketTimeoutException silent) {
+            throw new IOException(address + " did not answer within " + TIMEOUT_MILLIS / 1000 + " s; is it the address of a Kafka listener?", silent);
+        } catch (IOException failed) {
+            if (failed.getCause() instanceof CertificateException) {
+                throw new IOException("the certificate of " + address + " is not trusted: " + failed.getMessage()
+                        + "; name the PEM file of its certificate authority with --ca", failed);
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static Socket connect(Address address) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            return socket;
+        } catch (IOException failed) {
+            socket.close();
+            throw failed;
+        }
+    }
+
+    private static AbstractResponse exchange(Socket socket, AbstractRequest request) throws IOException {
+        RequestHeader header = new RequestHeader(request.apiKey(), request.version(), KafkaTarget.CLIENT_ID, 1);
+        ByteBuffer body = request.serializeWithHeader(header);
+        socket.getOutputStream().write(ByteBuffer.allocate(Integer.BYTES + body.remaining()).putInt(body.remaining()).put(body).array());
+        DataInputStream input = new DataInputStream(socket.getInputStream());
+        int size = input.readInt();
+        if (size < 0 || size > MAX_RESPONSE_BYTES) {
+            throw new EOFException("not a Kafka response");
+        }
+        try {
+            return AbstractResponse.parseResponse(ByteBuffer.wrap(input.readNBytes(size)), header);
+        } catch (RuntimeException malformed) {
+            throw new IOException("not a Kafka response", malformed);
+        }
+    }
+}
