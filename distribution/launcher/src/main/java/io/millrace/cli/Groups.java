@@ -5,6 +5,7 @@ import static io.millrace.cli.Topics.row;
 import io.millrace.cli.record.Position;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -34,6 +36,8 @@ import picocli.CommandLine.Parameters;
 final class Groups implements Runnable {
 
     private static final Comparator<TopicPartition> ORDER = Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
+
+    private static final String SAME = "The same as the parameter.";
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -74,7 +78,7 @@ final class Groups implements Runnable {
 
     /** Of those partitions that there still are. */
     private static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions) throws IOException, InterruptedException {
-        Collection<String> known = Answers.of(admin.listTopics().names());
+        Collection<String> known = Answers.of(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         Collection<String> topics = partitions.stream().map(TopicPartition::topic).distinct().filter(known::contains).toList();
         Collection<TopicPartition> led = Answers.of(admin.describeTopics(topics).allTopicNames()).values().stream()
                 .flatMap(topic -> Offsets.led(topic).stream()).filter(partitions::contains).toList();
@@ -82,7 +86,9 @@ final class Groups implements Runnable {
     }
 
     @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show where a group is in each partition, and who reads it.")
-    int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP") String name) throws IOException, InterruptedException {
+    int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..1") String parameter,
+            @Option(names = "--group", paramLabel = "GROUP", description = SAME) String option) throws IOException, InterruptedException {
+        String name = KafkaSpelling.name(spec.subcommands().get("describe"), "group", parameter, option);
         try (Admin admin = target.admin()) {
             ConsumerGroupDescription group = existing(admin, name);
             Map<TopicPartition, OffsetAndMetadata> committed = new TreeMap<>(ORDER);
@@ -109,11 +115,18 @@ final class Groups implements Runnable {
 
     @Command(name = "reset", mixinStandardHelpOptions = true,
             description = "Let a group go on elsewhere. Its members have to be stopped. A group that is not there is made, for the topics that are named.")
-    int reset(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP") String name,
-            @Option(names = "--to", required = true, paramLabel = "WHERE", description = Position.WORDS + ".") String to,
-            @Option(names = "--topic", paramLabel = "TOPIC", description = "Only there (default: all that the group has read). Repeatable.") List<String> topics,
-            @Option(names = "--dry-run", description = "Only show what would be.") boolean dry) throws IOException, InterruptedException {
-        Position position = position(spec.commandLine(), to);
+    int reset(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..1") String parameter,
+            @Option(names = "--group", paramLabel = "GROUP", description = SAME) String option, @Mixin ResetTarget to,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = "Only there, or only in some partitions, as in orders:0,2 (default: all that the group has read). Repeatable.")
+            List<String> topics,
+            @Option(names = "--all-topics", hidden = true) boolean allTopics) throws IOException, InterruptedException {
+        CommandLine line = spec.subcommands().get("reset");
+        String name = KafkaSpelling.name(line, "group", parameter, option);
+        if (allTopics && topics != null) {
+            throw new CommandLine.ParameterException(line, "--all-topics and --topic exclude each other");
+        }
+        Position position = to.position(line);
+        boolean dry = to.isDryRun();
         try (Admin admin = target.admin()) {
             int members = members(admin, name);
             if (members > 0 && !dry) {
@@ -127,6 +140,7 @@ final class Groups implements Runnable {
             Collection<TopicPartition> partitions = new TreeSet<>(ORDER);
             partitions.addAll(topics == null ? committed.keySet() : partitions(admin, topics));
             Map<TopicPartition, Long> offsets = Offsets.of(admin).at(position, partitions);
+            ResetTarget.check(position, offsets, Offsets.of(admin).end(partitions), Instant.now()).forEach(warning -> System.err.println("warning: " + warning));
             if (!dry) {
                 Map<TopicPartition, OffsetAndMetadata> changed = new HashMap<>();
                 offsets.forEach((partition, offset) -> changed.put(partition, new OffsetAndMetadata(offset)));
@@ -138,13 +152,17 @@ final class Groups implements Runnable {
                 rows.add(row("topic", partition.topic(), "partition", partition.partition(), "before", before == null ? null : before.offset(),
                         "offset", offsets.get(partition)));
             }
+            if (to.awaitsExecute()) {
+                System.err.println("nothing was changed; as with kafka-consumer-groups, add --execute");
+            }
             return output.rows(rows, "topic", "partition", "before", "offset");
         }
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete groups and where they are.")
-    int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "1..*") List<String> names)
-            throws IOException, InterruptedException {
+    int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..*") List<String> parameters,
+            @Option(names = "--group", paramLabel = "GROUP", description = SAME) List<String> options) throws IOException, InterruptedException {
+        List<String> names = KafkaSpelling.names(spec.subcommands().get("delete"), "group", parameters, options);
         try (Admin admin = target.admin()) {
             for (String name : names) {
                 try {
@@ -169,7 +187,16 @@ final class Groups implements Runnable {
     private static Collection<TopicPartition> partitions(Admin admin, Collection<String> topics) throws IOException, InterruptedException {
         List<TopicPartition> partitions = new ArrayList<>();
         for (String topic : topics) {
-            partitions.addAll(Offsets.led(Topics.existing(admin, topic)));
+            String[] parts = topic.split(":", 2);
+            Collection<TopicPartition> led = Offsets.led(Topics.existing(admin, parts[0]));
+            if (parts.length == 1) {
+                partitions.addAll(led);
+                continue;
+            }
+            for (String number : parts[1].split(",", -1)) {
+                partitions.add(led.stream().filter(partition -> Integer.toString(partition.partition()).equals(number.strip())).findFirst()
+                        .orElseThrow(() -> new IOException("topic " + parts[0] + " has no partition '" + number + "' with a leader; 'millrace topic describe " + parts[0] + "' shows them")));
+            }
         }
         return partitions;
     }

@@ -34,6 +34,7 @@ interface Offsets {
         return switch (position) {
             case Position.Beginning _ -> beginning(partitions);
             case Position.End _ -> ends;
+            case Position.Offset number when number.isTimestamp(ends.values()) -> at(new Position.Time(Instant.ofEpochMilli(number.offset())), partitions);
             case Position.Offset(long offset) -> {
                 Map<TopicPartition, Long> found = new HashMap<>(beginning(partitions));
                 found.replaceAll((partition, begin) -> Math.clamp(offset, begin, Math.max(begin, ends.get(partition))));

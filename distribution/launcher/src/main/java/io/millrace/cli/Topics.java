@@ -1,11 +1,14 @@
 package io.millrace.cli;
 
+import io.millrace.launcher.Quantity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,7 +35,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "topic", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "List topics, look at them, make, change or delete them.")
 final class Topics implements Runnable {
 
-    private static final String SETTINGS = "Settings with Kafka's names, such as retention.ms=86400000 or cleanup.policy=compact. Repeatable.";
+    private static final String SETTINGS = "Settings with Kafka's names, such as retention.ms=7d, segment.bytes=64MiB or cleanup.policy=compact. Repeatable.";
+    private static final String SAME = "The same as the parameter.";
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -43,10 +47,14 @@ final class Topics implements Runnable {
     }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List topics. RECORDS counts offsets: transactions and compaction leave fewer records.")
-    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = "--internal", description = "Also those that only brokers use.") boolean internal)
-            throws IOException, InterruptedException {
+    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = {"-a", "--internal", "--all"}, description = "Also the internal ones of the brokers and the platform.") boolean internal,
+            @Option(names = "--exclude-internal", hidden = true) boolean excludeInternal) throws IOException, InterruptedException {
+        if (internal && excludeInternal) {
+            throw new CommandLine.ParameterException(command("list"), "--internal and --exclude-internal exclude each other");
+        }
         try (Admin admin = target.admin()) {
-            Set<String> names = Answers.of(admin.listTopics(new ListTopicsOptions().listInternal(internal)).names());
+            Set<String> names = new HashSet<>(Answers.of(admin.listTopics(new ListTopicsOptions().listInternal(internal)).names()));
+            names.removeAll(internal ? Set.of() : target.unmarkedInternalTopics());
             Map<String, TopicDescription> topics = new TreeMap<>(Answers.of(admin.describeTopics(names).allTopicNames()));
             List<TopicPartition> partitions = topics.values().stream().flatMap(topic -> Offsets.led(topic).stream()).toList();
             Offsets offsets = Offsets.of(admin);
@@ -61,14 +69,17 @@ final class Topics implements Runnable {
     }
 
     @Command(name = "create", mixinStandardHelpOptions = true, description = "Make topics.")
-    int create(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "1..*") List<String> names,
+    int create(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) List<String> options,
             @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "How many (default: the cluster's num.partitions).") Integer partitions,
             @Option(names = {"-r", "--replicas", "--replication-factor"}, paramLabel = "N", description = "Of each partition (default: the cluster's default.replication.factor).") Short replicas,
             @Option(names = {"--set", "--config"}, paramLabel = "KEY=VALUE", description = SETTINGS) Map<String, String> settings,
             @Option(names = "--if-not-exists", description = "A topic that is there already is no failure.") boolean lenient) throws IOException, InterruptedException {
+        List<String> names = KafkaSpelling.names(command("create"), "topic", parameters, options);
+        Map<String, String> configs = withoutUnits(command("create"), settings);
         try (Admin admin = target.admin()) {
             for (String name : names) {
-                NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas)).configs(settings == null ? Map.of() : settings);
+                NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas)).configs(configs);
                 String done = "created ";
                 try {
                     Answers.of(admin.createTopics(List.of(topic)).all());
@@ -87,8 +98,10 @@ final class Topics implements Runnable {
     }
 
     @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show a topic's partitions, and its settings that are not the defaults.")
-    int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC") String name,
+    int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) String option,
             @Option(names = "--all-settings", description = "Those with default values, too.") boolean all) throws IOException, InterruptedException {
+        String name = KafkaSpelling.name(command("describe"), "topic", parameter, option);
         try (Admin admin = target.admin()) {
             TopicDescription topic = existing(admin, name);
             Map<TopicPartition, Long> beginning = Offsets.of(admin).beginning(Offsets.led(topic));
@@ -113,18 +126,23 @@ final class Topics implements Runnable {
     }
 
     @Command(name = "alter", mixinStandardHelpOptions = true, description = "Change a topic's settings or add partitions.")
-    int alter(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC") String name,
+    int alter(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) String option,
             @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "How many there shall be; never fewer than there are. Keys may go to other partitions then.") Integer partitions,
             @Option(names = {"--set", "--config"}, paramLabel = "KEY=VALUE", description = SETTINGS) Map<String, String> settings,
             @Option(names = {"--unset", "--delete-config"}, paramLabel = "KEY", description = "Go back to the default. Repeatable.") List<String> unset) throws IOException, InterruptedException {
+        String name = KafkaSpelling.name(command("alter"), "topic", parameter, option);
         Collection<AlterConfigOp> changes = new ArrayList<>();
-        Optional.ofNullable(settings).orElse(Map.of()).forEach((key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+        withoutUnits(command("alter"), settings).forEach((key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
         Optional.ofNullable(unset).orElse(List.of()).forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, null), AlterConfigOp.OpType.DELETE)));
         if (changes.isEmpty() && partitions == null) {
             throw new CommandLine.ParameterException(spec.commandLine(), "nothing to change; say --partitions, --set or --unset");
         }
         try (Admin admin = target.admin()) {
             existing(admin, name);
+            if (changes.stream().anyMatch(change -> change.configEntry().name().equals("cleanup.policy") && !"compact".equals(change.configEntry().value()))) {
+                refuseInternal(target, List.of(name), "has to stay compacted");
+            }
             if (!changes.isEmpty()) {
                 Answers.of(admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes)).all());
             }
@@ -136,9 +154,12 @@ final class Topics implements Runnable {
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete topics and all their records.")
-    int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "1..*") List<String> names,
+    int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) List<String> options,
             @Option(names = "--if-exists", description = "A topic that is not there is no failure.") boolean lenient) throws IOException, InterruptedException {
+        List<String> names = KafkaSpelling.names(command("delete"), "topic", parameters, options);
         try (Admin admin = target.admin()) {
+            refuseInternal(target, names, "cannot be deleted");
             for (String name : names) {
                 boolean deleted = true;
                 try {
@@ -155,6 +176,30 @@ final class Topics implements Runnable {
             }
         }
         return 0;
+    }
+
+    private CommandLine command(String name) {
+        return spec.subcommands().get(name);
+    }
+
+    private static void refuseInternal(KafkaTarget target, List<String> names, String rule) throws IOException {
+        Optional<String> internal = target.unmarkedInternalTopics().stream().filter(names::contains).findFirst();
+        if (internal.isPresent()) {
+            throw new IOException("topic " + internal.get() + " holds the platform's own state, such as its connectors and their offsets, and " + rule);
+        }
+    }
+
+    /** Amounts such as 7d or 64MiB as the plain numbers that brokers take. */
+    static Map<String, String> withoutUnits(CommandLine line, Map<String, String> settings) {
+        Map<String, String> plain = new LinkedHashMap<>();
+        Optional.ofNullable(settings).orElse(Map.of()).forEach((key, value) -> {
+            String advice = Quantity.mend(key, value.strip());
+            if (!advice.isEmpty()) {
+                throw new CommandLine.ParameterException(line, "the unit of " + key + "=" + value + " is ambiguous" + advice);
+            }
+            plain.put(key, Objects.requireNonNullElse(Quantity.in(key, value.strip()), value));
+        });
+        return plain;
     }
 
     static TopicDescription existing(Admin admin, String name) throws IOException, InterruptedException {

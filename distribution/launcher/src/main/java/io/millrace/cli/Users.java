@@ -1,12 +1,25 @@
 package io.millrace.cli;
 
+import io.millrace.cli.acl.AclNames;
+import io.millrace.cli.acl.AclText;
+import io.millrace.cli.record.Printable;
 import io.millrace.cli.security.Passwords;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,29 +38,73 @@ final class Users implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List users.")
-    int list(@Mixin RestTarget target) throws IOException {
-        ((List<?>) target.rest().get("/users")).forEach(System.out::println);
-        return 0;
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List users, each with the ACLs that name it. Super users need none.")
+    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = "--names", description = "Only the names.") boolean namesOnly)
+            throws IOException, InterruptedException {
+        List<String> names = ((List<?>) target.ownNode().get("/users")).stream().map(String::valueOf).toList();
+        Collection<AclBinding> acls = namesOnly || names.isEmpty() ? null : acls(target);
+        int width = names.stream().mapToInt(String::length).max().orElse(0);
+        List<Map<String, Object>> rows = new ArrayList<>();
+        for (String name : names) {
+            List<AclBinding> own = acls == null ? null : acls.stream().filter(acl -> Set.of("User:" + name, "User:*").contains(acl.entry().principal())).toList();
+            if (output.isJson()) {
+                rows.add(Topics.row("name", name, "acls", own == null ? null : AclText.rows(own)));
+            } else {
+                // Not a table, which would shorten the rights on a terminal.
+                System.out.println(Printable.of(own == null ? name : name + " ".repeat(width - name.length() + 2) + (own.isEmpty() ? "no ACLs, so no rights unless in super.users" : AclText.summary(own))));
+            }
+        }
+        return output.isJson() ? output.whole(rows) : 0;
+    }
+
+    /** @return null if they cannot be read, as when only the REST port is reachable; the names are worth printing all the same */
+    private static Collection<AclBinding> acls(KafkaTarget target) throws InterruptedException {
+        try (Admin admin = target.ownAdmin()) {
+            return Acls.all(admin);
+        } catch (IOException failed) {
+            System.err.println("warning: rights are not shown: " + failed.getMessage());
+            return null;
+        }
     }
 
     @Command(name = "add", sortOptions = false, mixinStandardHelpOptions = true,
-            description = "Add a user, or give one another password. Without --password-stdin it gets one that nobody guesses, which is printed.")
-    int add(@Mixin RestTarget target, @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--read", paramLabel = "TOPIC", description = "Let the user read the topic, in any group; TOPIC* for all that begin so. Repeatable.") List<String> read,
-            @Option(names = "--write", paramLabel = "TOPIC", description = "Let the user write to the topic, and make it; TOPIC* for all that begin so. Repeatable.")
-            List<String> write,
-            @Option(names = "--password-stdin", description = "Read the password from the first line of the standard input.") boolean given) throws IOException {
+            description = {"Add a user, or give one another password. Without --password-stdin it gets one that nobody guesses, which is printed.",
+                "To change a user's rights and keep the password, use 'millrace acl grant'."})
+    int add(@Mixin KafkaTarget target, @Parameters(paramLabel = "NAME") String name,
+            @Option(names = "--read", paramLabel = "TOPIC", description = "Let the user read the topic, in any group; TOPIC* for all that begin so. Repeatable, or a list with commas.")
+            List<String> readable,
+            @Option(names = "--write", paramLabel = "TOPIC", description = "Let the user write to the topic, and create it; likewise.") List<String> writable,
+            @Option(names = "--transactional-id", paramLabel = "ID", split = ",", description = "Let the user write in transactions with this id; likewise.") List<String> ids,
+            @Option(names = "--password-stdin", description = "Read the password from the first line of the standard input.") boolean given)
+            throws IOException, InterruptedException {
+        List<String> read;
+        List<String> write;
+        List<AclBinding> transactions;
+        try {
+            read = AclNames.topics(readable == null ? List.of() : readable);
+            write = AclNames.topics(writable == null ? List.of() : writable);
+            transactions = Stream.ofNullable(ids).flatMap(List::stream).map(id -> new AclBinding(AclNames.resource(ResourceType.TRANSACTIONAL_ID, id.strip(), null),
+                    new AccessControlEntry("User:" + name, "*", AclOperation.WRITE, AclPermissionType.ALLOW))).toList();
+        } catch (IllegalArgumentException wrong) {
+            throw new CommandLine.ParameterException(spec.subcommands().get("add"), wrong.getMessage(), wrong);
+        }
         String password = given ? new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine() : Passwords.random();
         if (password == null || password.isBlank()) {
             throw new IOException("there is no password on the standard input; write it there, such as: echo PASSWORD | millrace user add " + name + " --password-stdin");
         }
-        target.rest().sendJson("PUT", "/users/" + Rest.encode(name), Map.of("password", password, "read", read == null ? List.of() : read, "write", write == null ? List.of() : write));
+        Rest node = target.ownNode();
+        // First, so that a failure leaves no user whose new password nobody has seen.
+        if (!transactions.isEmpty()) {
+            try (Admin admin = target.ownAdmin()) {
+                Acls.create(admin, transactions);
+            }
+        }
+        node.sendJson("PUT", "/users/" + Rest.encode(name), Map.of("password", password, "read", read, "write", write));
         System.out.println(given ? "user " + name + " can log in" : "user " + name + " has the password " + password);
         return 0;
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a user. Access rules about it stay, connections that it has stay until they end.")
+    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a user and the ACLs that allow it anything. Its open connections stay until they end.")
     int remove(@Mixin RestTarget target, @Parameters(paramLabel = "NAME") String name) throws IOException {
         target.rest().send("DELETE", "/users/" + Rest.encode(name), null);
         System.out.println("removed " + name);

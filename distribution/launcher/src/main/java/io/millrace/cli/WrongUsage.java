@@ -18,11 +18,28 @@ final class WrongUsage {
     private static final Map<String, String> ELSEWHERE = Map.of("pub", "produce", "sub", "consume", "send", "produce", "read", "consume", "run", "start", "up", "start",
             "down", "stop");
 
+    /** Options of Kafka's scripts that have no twin here, by command, with what to use instead. */
+    private static final Map<String, Map<String, String>> INSTEAD = Map.of(
+            "consume", Map.of("--property", "keys are printed anyway, and --format or --json print the rest", "--formatter-property", "use --format or --json",
+                    "--formatter", "use --format or --json", "--key-deserializer", "use --key-as", "--value-deserializer", "use --value-as",
+                    "--consumer-property", "put it into the file of --client-config", "--command-property", "put it into the file of --client-config",
+                    "--timeout-ms", "without --follow, consume ends by itself", "--include", "name each topic"),
+            "produce", Map.of("--property", "use --key-separator for keys and --header for headers", "--reader-property", "use --key-separator for keys and --header for headers",
+                    "--producer-property", "put it into the file of --client-config", "--command-property", "put it into the file of --client-config",
+                    "--compression-codec", "put compression.type into the file of --client-config"),
+            "reset", Map.of("--by-duration", "use --to with how long ago, such as 2h", "--shift-by", "use --to with an offset"),
+            "describe", Map.of("--all-groups", "'millrace group list' shows all groups"));
+
     private WrongUsage() {}
 
     static String told(ParameterException wrong) {
         CommandLine line = wrong.getCommandLine();
         String word = wrong instanceof UnmatchedArgumentException unmatched && !unmatched.getUnmatched().isEmpty() ? unmatched.getUnmatched().getFirst() : "";
+        String command = line.getCommandName().substring(line.getCommandName().lastIndexOf(' ') + 1);
+        String instead = INSTEAD.getOrDefault(command, Map.of()).get(word.replaceFirst("=.*", ""));
+        if (instead != null) {
+            return "there is no option " + word + "; " + instead;
+        }
         if (word.startsWith("-")) {
             List<String> options = line.getCommandSpec().options().stream().filter(option -> !option.hidden()).flatMap(option -> Stream.of(option.names())).toList();
             return "there is no option " + word + meant(word.replaceFirst("=.*", ""), options);

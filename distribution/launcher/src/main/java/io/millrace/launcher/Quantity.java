@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** An amount with a unit, such as {@code 7d}, for a key whose name ends in a unit of its own, such as {@code log.retention.ms}. */
-final class Quantity {
+public final class Quantity {
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,18})\\s*([A-Za-z]+)");
 
@@ -28,7 +28,7 @@ final class Quantity {
     private Quantity() {}
 
     /** @return the number alone, in the key's unit; null if there is no whole one, or more than one */
-    static String in(String key, String value) {
+    public static String in(String key, String value) {
         Matcher form = FORM.matcher(value);
         if (!form.matches()) {
             return null;
@@ -50,7 +50,7 @@ final class Quantity {
     }
 
     /** @return what to write for sizes that have two meanings, or an empty text */
-    static String mend(String key, String value) {
+    public static String mend(String key, String value) {
         Matcher form = FORM.matcher(value);
         if (!isBytes(key) || !form.matches()) {
             return "";

@@ -8,6 +8,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.util.Collection;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,13 +17,24 @@ import java.util.regex.Pattern;
 public sealed interface Position {
 
     /** What {@link #parse} reads, for people who typed something else. */
-    String WORDS = "beginning, end, an offset such as 1200, a time such as 2026-01-31T14:00 or 14:00, or how long ago, such as 90s, 10m, 2h or 7d";
+    String WORDS = "beginning or earliest, end or latest, an offset such as 1200, a time such as 2026-01-31T14:00, 14:00 or 1769864400000 (milliseconds since 1970), "
+            + "or how long ago, such as 90s, 10m, 2h or 7d";
 
     record Beginning() implements Position {}
 
     record End() implements Position {}
 
-    record Offset(long offset) implements Position {}
+    record Offset(long offset) implements Position {
+
+        /** The years 2001 to 2286 in milliseconds. */
+        private static final long FIRST_TIMESTAMP = 1_000_000_000_000L;
+        private static final long LAST_TIMESTAMP = 9_999_999_999_999L;
+
+        /** Whether it is really a timestamp as {@code consume} prints it: it has 13 digits, and no partition's offsets do. */
+        public boolean isTimestamp(Collection<Long> endOffsets) {
+            return offset >= FIRST_TIMESTAMP && offset <= LAST_TIMESTAMP && endOffsets.stream().allMatch(end -> end < FIRST_TIMESTAMP);
+        }
+    }
 
     /** The first record of that time or later. */
     record Time(Instant time) implements Position {}
@@ -37,9 +49,9 @@ public sealed interface Position {
      */
     static Position parse(String text, Clock clock) {
         Matcher ago = AGO.matcher(text);
-        if (text.equals("beginning")) {
+        if (text.equals("beginning") || text.equals("earliest")) {
             return new Beginning();
-        } else if (text.equals("end")) {
+        } else if (text.equals("end") || text.equals("latest")) {
             return new End();
         } else if (NUMBER.matcher(text).matches()) {
             return new Offset(Long.parseLong(text));

@@ -1,0 +1,111 @@
+package io.millrace.cli;
+
+import io.millrace.cli.acl.AclChange;
+import io.millrace.cli.acl.AclNames;
+import io.millrace.cli.acl.AclResources;
+import io.millrace.cli.acl.AclText;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace acl}, through Kafka's admin API. */
+@Command(name = "acl", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "List, grant and revoke ACLs.")
+final class Acls implements Runnable {
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec;
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(System.out);
+    }
+
+    @Command(name = "list", sortOptions = false, mixinStandardHelpOptions = true, description = "List ACLs: all, or those of some principals or resources.")
+    int list(@Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user's name, or TYPE:NAME.") List<String> parameters,
+            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "The same as the parameter. Repeatable.") List<String> options,
+            @Mixin AclResources resources, @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
+        List<String> principals = usage("list", () -> Stream.of(parameters, options).flatMap(Stream::ofNullable).flatMap(List::stream).map(AclNames::principal).toList());
+        List<ResourcePatternFilter> filters = usage("list", resources::filters);
+        try (Admin admin = target.admin()) {
+            return print(output, all(admin).stream().filter(acl -> principals.isEmpty() || principals.contains(acl.entry().principal()))
+                    .filter(acl -> filters.stream().anyMatch(filter -> filter.matches(acl.pattern()))).toList());
+        }
+    }
+
+    @Command(name = "grant", sortOptions = false, mixinStandardHelpOptions = true, description = "Add ACLs, and print them.")
+    int grant(@Mixin AclChange change, @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
+        Collection<AclBinding> acls = usage("grant", change::toGrant);
+        try (Admin admin = target.admin()) {
+            create(admin, acls);
+            return print(output, acls);
+        }
+    }
+
+    @Command(name = "revoke", sortOptions = false, mixinStandardHelpOptions = true,
+            description = "Delete ACLs, and print them. Without an operation, all of the principal's on the resource. It fails if none matches.")
+    int revoke(@Mixin AclChange change, @Option(names = "--all", description = "On every resource.") boolean all,
+            @Option(names = "--dry-run", description = "Only print what would be deleted.") boolean dryRun,
+            @Option(names = "--force", description = "Only warn if no ACL matches.") boolean lenient,
+            @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
+        usage("revoke", () -> change.toRevoke(List.of(), all));
+        try (Admin admin = target.admin()) {
+            List<AclBinding> acls = change.toRevoke(all(admin), all);
+            if (acls.isEmpty()) {
+                String none = "no ACL matches, so nothing was revoked; 'millrace acl list' shows them, and a prefix or * has to be named as it was granted";
+                if (!lenient) {
+                    throw new IOException(none);
+                }
+                System.err.println("warning: " + none);
+            }
+            return print(output, dryRun || acls.isEmpty() ? acls : answer(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all()));
+        }
+    }
+
+    static Collection<AclBinding> all(Admin admin) throws IOException, InterruptedException {
+        return answer(admin.describeAcls(AclBindingFilter.ANY).values());
+    }
+
+    static void create(Admin admin, Collection<AclBinding> acls) throws IOException, InterruptedException {
+        answer(admin.createAcls(acls).all());
+    }
+
+    private static <T> T answer(KafkaFuture<T> future) throws IOException, InterruptedException {
+        try {
+            return Answers.of(future);
+        } catch (IOException failed) {
+            if (failed.getCause() instanceof SecurityDisabledException) {
+                throw new IOException("the cluster has no authorizer, so there are no ACLs and every client may do everything; 'millrace secure' turns them on", failed.getCause());
+            }
+            if (failed.getCause() instanceof ClusterAuthorizationException) {
+                throw new IOException("not authorized: listing ACLs needs Describe on the cluster, and changing them needs Alter", failed.getCause());
+            }
+            throw failed;
+        }
+    }
+
+    private <T> T usage(String command, Supplier<T> parsed) {
+        try {
+            return parsed.get();
+        } catch (IllegalArgumentException wrong) {
+            throw new CommandLine.ParameterException(spec.subcommands().get(command), wrong.getMessage(), wrong);
+        }
+    }
+
+    private static int print(Output output, Collection<AclBinding> acls) {
+        return output.rows(AclText.rows(acls), "principal", "permission", "operation", "resource", "name", "pattern", "host");
+    }
+}

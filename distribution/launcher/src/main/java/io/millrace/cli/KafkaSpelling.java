@@ -1,0 +1,56 @@
+package io.millrace.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/** How users of Kafka's scripts say things: actions as options, and names after {@code --topic} or {@code --group}. */
+final class KafkaSpelling {
+
+    /** By command: the option of Kafka's script, and the subcommand that does the same. */
+    private static final Map<String, Map<String, String>> ACTIONS = Map.of(
+            "topic", Map.of("--list", "list", "--create", "create", "--describe", "describe", "--alter", "alter", "--delete", "delete"),
+            "group", Map.of("--list", "list", "--describe", "describe", "--reset-offsets", "reset", "--delete", "delete"),
+            "acl", Map.of("--list", "list", "--add", "grant", "--remove", "revoke"));
+
+    private KafkaSpelling() {}
+
+    /** Turns {@code topic --bootstrap-server B --list} into {@code topic list --bootstrap-server B}; leaves everything else as it is. */
+    static String[] withSubcommand(String... arguments) {
+        Map<String, String> actions = arguments.length > 1 && arguments[1].startsWith("-") ? ACTIONS.get(arguments[0]) : null;
+        for (int i = 1; actions != null && i < arguments.length; i++) {
+            if (actions.containsKey(arguments[i])) {
+                List<String> words = new ArrayList<>(List.of(arguments));
+                words.add(1, actions.get(words.remove(i)));
+                return words.toArray(String[]::new);
+            }
+        }
+        return arguments;
+    }
+
+    /**
+     * The names that are given as parameters or by an option; either list may be null.
+     *
+     * @param kind such as topic
+     * @throws ParameterException if there are none
+     */
+    static List<String> names(CommandLine line, String kind, List<String> parameters, List<String> options) {
+        List<String> names = new ArrayList<>(parameters == null ? List.of() : parameters);
+        names.addAll(options == null ? List.of() : options);
+        if (names.isEmpty()) {
+            throw new ParameterException(line, "the " + kind + " is missing; give its name, alone or after --" + kind);
+        }
+        return names.stream().distinct().toList();
+    }
+
+    /** As {@link #names}, for commands that take exactly one. */
+    static String name(CommandLine line, String kind, String parameter, String option) {
+        List<String> names = names(line, kind, parameter == null ? null : List.of(parameter), option == null ? null : List.of(option));
+        if (names.size() > 1) {
+            throw new ParameterException(line, "this command takes one " + kind + ", not both " + parameter + " and " + option);
+        }
+        return names.getFirst();
+    }
+}

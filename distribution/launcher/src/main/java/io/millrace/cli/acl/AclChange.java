@@ -1,0 +1,202 @@
+package io.millrace.cli.acl;
+
+import static org.apache.kafka.common.acl.AclOperation.ALL;
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.ALTER_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.CLUSTER_ACTION;
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.acl.AclOperation.CREATE_TOKENS;
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_TOKENS;
+import static org.apache.kafka.common.acl.AclOperation.IDEMPOTENT_WRITE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.TWO_PHASE_COMMIT;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The ACLs that {@code acl grant} and {@code acl revoke} name. Options mean what they do in {@code kafka-acls}. Methods throw {@link IllegalArgumentException} for wrong usage. */
+public final class AclChange {
+
+    private static final Map<ResourceType, List<AclOperation>> OPERATIONS = Map.of(
+            ResourceType.TOPIC, List.of(READ, WRITE, CREATE, DESCRIBE, DELETE, ALTER, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL),
+            ResourceType.GROUP, List.of(READ, DESCRIBE, DELETE, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL),
+            ResourceType.CLUSTER, List.of(CREATE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, ALTER, DESCRIBE, ALL),
+            ResourceType.TRANSACTIONAL_ID, List.of(DESCRIBE, WRITE, TWO_PHASE_COMMIT, ALL),
+            ResourceType.DELEGATION_TOKEN, List.of(DESCRIBE, ALL),
+            ResourceType.USER, List.of(CREATE_TOKENS, DESCRIBE_TOKENS, ALL));
+    private static final Map<ResourceType, List<AclOperation>> PRODUCER = Map.of(
+            ResourceType.TOPIC, List.of(WRITE, DESCRIBE, CREATE), ResourceType.TRANSACTIONAL_ID, List.of(WRITE, DESCRIBE));
+    private static final Map<ResourceType, List<AclOperation>> CONSUMER = Map.of(ResourceType.TOPIC, List.of(READ, DESCRIBE), ResourceType.GROUP, List.of(READ));
+
+    @Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user's name, or TYPE:NAME such as Connector:orders.")
+    private List<String> principals = List.of();
+
+    @Mixin
+    private AclResources resources;
+
+    @Option(names = "--operation", paramLabel = "OPERATION", description = "read, write, create, delete, alter, describe, describe-configs, alter-configs, all and "
+            + "Kafka's others, separated by commas. Repeatable.")
+    private List<String> operations = List.of();
+
+    @Option(names = "--producer", description = "The operations of a producer: write, describe and create on topics, write and describe on transactional ids.")
+    private boolean producer;
+
+    @Option(names = "--consumer", description = "The operations of a consumer: read and describe on topics, read on groups.")
+    private boolean consumer;
+
+    @Option(names = "--idempotent", description = "With --producer: idempotent-write on the cluster, which only Kafka before 2.8 needs.")
+    private boolean idempotent;
+
+    @Option(names = {"--allow-principal", "--principal"}, paramLabel = "PRINCIPAL", description = "The same as the parameter. Repeatable.")
+    private List<String> allowed = List.of();
+
+    @Option(names = "--deny-principal", paramLabel = "PRINCIPAL", description = "A principal to whom it is denied, whatever other ACLs allow. Repeatable.")
+    private List<String> denied = List.of();
+
+    @Option(names = "--allow-host", paramLabel = "IP", description = "Allowed only from this address (default: any). Repeatable.")
+    private List<String> allowedHosts = List.of();
+
+    @Option(names = "--deny-host", paramLabel = "IP", description = "Denied only from this address (default: any). Repeatable.")
+    private List<String> deniedHosts = List.of();
+
+    /** The ACLs to create. */
+    public Set<AclBinding> toGrant() {
+        if (allowedPrincipals().isEmpty() && denied.isEmpty()) {
+            throw new IllegalArgumentException("the principal is missing; give a user's name, --allow-principal or --deny-principal");
+        }
+        List<ResourcePattern> named = resources.toGrant();
+        if (!namesOperations()) {
+            throw new IllegalArgumentException("the operation is missing; give --operation, --producer or --consumer");
+        }
+        if (consumer && named.stream().noneMatch(resource -> resource.resourceType() == ResourceType.GROUP)) {
+            throw new IllegalArgumentException("--consumer needs a --group; '*' stands for all");
+        }
+        Map<ResourcePattern, Set<AclOperation>> wanted = operationsOn(named);
+        wanted.forEach((resource, all) -> all.forEach(operation -> {
+            List<AclOperation> possible = OPERATIONS.get(resource.resourceType());
+            if (!possible.contains(operation)) {
+                throw new IllegalArgumentException("--" + AclNames.spelled(resource.resourceType()) + " has no operation " + AclNames.spelled(operation)
+                        + "; it has " + AclNames.spelled(possible));
+            }
+        }));
+        Set<AclBinding> bindings = new LinkedHashSet<>();
+        add(bindings, wanted, allowedPrincipals(), hosts(allowedHosts).stream().map(AclNames::host).toList(), AclPermissionType.ALLOW);
+        add(bindings, wanted, deniedPrincipals(), hosts(deniedHosts).stream().map(AclNames::host).toList(), AclPermissionType.DENY);
+        return bindings;
+    }
+
+    /**
+     * Those of the existing ACLs that are to be deleted. A principal is required; without an operation, a resource or a host, any one matches.
+     *
+     * @param all whether the user has confirmed that no resource is named
+     */
+    public List<AclBinding> toRevoke(Collection<AclBinding> existing, boolean all) {
+        List<String> allowedNames = allowedPrincipals();
+        List<String> deniedNames = deniedPrincipals();
+        List<ResourcePattern> named = resources.toRevoke();
+        if (allowedNames.isEmpty() && deniedNames.isEmpty()) {
+            throw new IllegalArgumentException("the principal is missing; give a user's name, --allow-principal or --deny-principal");
+        }
+        if (all ? !named.isEmpty() || namesOperations() : named.isEmpty()) {
+            throw new IllegalArgumentException("name either a resource such as --topic, or --all for every ACL of the principal");
+        }
+        Map<ResourcePattern, Set<AclOperation>> wanted = namesOperations() ? operationsOn(named) : Map.of();
+        requirePrincipalsForHosts();
+        return existing.stream().filter(acl -> {
+            boolean isAllow = acl.entry().permissionType() == AclPermissionType.ALLOW;
+            List<String> hosts = isAllow ? allowedHosts : deniedHosts;
+            return (isAllow ? allowedNames : deniedNames).contains(acl.entry().principal())
+                    && (hosts.isEmpty() || hosts.contains(acl.entry().host()) || hosts.stream().anyMatch(host -> isSameAddress(host, acl.entry().host())))
+                    && (namesOperations() ? wanted.getOrDefault(acl.pattern(), Set.of()).contains(acl.entry().operation()) : all || named.contains(acl.pattern()));
+        }).toList();
+    }
+
+    private static boolean isSameAddress(String typed, String stored) {
+        try {
+            return AclNames.host(typed).equals(stored);
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    private boolean namesOperations() {
+        return producer || consumer || idempotent || !operations.isEmpty();
+    }
+
+    private Map<ResourcePattern, Set<AclOperation>> operationsOn(List<ResourcePattern> named) {
+        if (named.isEmpty()) {
+            throw new IllegalArgumentException("the resource is missing; give --topic, --group, --transactional-id or --cluster");
+        }
+        if ((producer || consumer) && !operations.isEmpty()) {
+            throw new IllegalArgumentException("--operation excludes --producer and --consumer");
+        }
+        if ((producer || consumer) && named.stream().noneMatch(resource -> resource.resourceType() == ResourceType.TOPIC)) {
+            throw new IllegalArgumentException("--producer and --consumer need a --topic");
+        }
+        if (idempotent && !producer) {
+            throw new IllegalArgumentException("--idempotent needs --producer");
+        }
+        Map<ResourcePattern, Set<AclOperation>> wanted = new LinkedHashMap<>();
+        for (ResourcePattern resource : named) {
+            Set<AclOperation> on = new LinkedHashSet<>(AclNames.split(operations).stream().map(AclNames::operation).toList());
+            on.addAll(producer ? PRODUCER.getOrDefault(resource.resourceType(), List.of()) : List.of());
+            on.addAll(consumer ? CONSUMER.getOrDefault(resource.resourceType(), List.of()) : List.of());
+            if (on.isEmpty() && !(idempotent && resource.equals(AclResources.CLUSTER))) {
+                throw new IllegalArgumentException((producer ? "--producer" : "--consumer") + " does not apply to --" + AclNames.spelled(resource.resourceType())
+                        + "; use --operation for it");
+            }
+            wanted.put(resource, on);
+        }
+        if (idempotent) {
+            wanted.put(AclResources.CLUSTER, Set.of(IDEMPOTENT_WRITE));
+        }
+        requirePrincipalsForHosts();
+        return wanted;
+    }
+
+    private void requirePrincipalsForHosts() {
+        if (!allowedHosts.isEmpty() && allowedPrincipals().isEmpty() || !deniedHosts.isEmpty() && denied.isEmpty()) {
+            throw new IllegalArgumentException("--allow-host needs an allowed principal, and --deny-host needs --deny-principal");
+        }
+    }
+
+    private List<String> allowedPrincipals() {
+        return Stream.concat(principals.stream(), allowed.stream()).map(AclNames::principal).toList();
+    }
+
+    private List<String> deniedPrincipals() {
+        return denied.stream().map(AclNames::principal).toList();
+    }
+
+    private static List<String> hosts(List<String> given) {
+        return given.isEmpty() ? List.of("*") : given;
+    }
+
+    private static void add(Set<AclBinding> bindings, Map<ResourcePattern, Set<AclOperation>> wanted, List<String> principals, List<String> hosts, AclPermissionType permission) {
+        wanted.forEach((resource, operations) -> {
+            for (String principal : principals) {
+                for (String host : hosts) {
+                    operations.forEach(operation -> bindings.add(new AclBinding(resource, new AccessControlEntry(principal, host, operation, permission))));
+                }
+            }
+        });
+    }
+}

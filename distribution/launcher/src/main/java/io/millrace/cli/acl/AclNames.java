@@ -1,0 +1,89 @@
+package io.millrace.cli.acl;
+
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Parses the parts of an ACL. Every method throws {@link IllegalArgumentException} for input that no request could ever match. */
+public final class AclNames {
+
+    private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9._-]{1,249}");
+
+    private AclNames() {}
+
+    /** Splits comma-separated lists of topics. Each is a name, a prefix with a star after it, or a star. */
+    public static List<String> topics(Collection<String> lists) {
+        List<String> topics = split(lists);
+        for (String topic : topics) {
+            String name = topic.endsWith("*") ? topic.substring(0, topic.length() - 1) : topic;
+            if (!topic.equals("*") && !TOPIC.matcher(name).matches()) {
+                throw new IllegalArgumentException("'" + topic + "' is not a topic name, which has letters, digits, '.', '_' and '-'; a * may only end it, as in 'orders*'");
+            }
+        }
+        return topics;
+    }
+
+    static List<String> split(Collection<String> lists) {
+        return lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).map(String::strip).distinct().toList();
+    }
+
+    /** @param pattern null to take a final star for a prefix */
+    public static ResourcePattern resource(ResourceType type, String name, PatternType pattern) {
+        if (name.isBlank()) {
+            throw new IllegalArgumentException("the name of a " + spelled(type).replace('-', ' ') + " cannot be empty; * stands for all");
+        }
+        if (pattern != null) {
+            return new ResourcePattern(type, name, pattern);
+        }
+        boolean isPrefix = name.length() > 1 && name.endsWith("*");
+        return new ResourcePattern(type, isPrefix ? name.substring(0, name.length() - 1) : name, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL);
+    }
+
+    /** A name without a type is a user. */
+    public static String principal(String text) {
+        String principal = text.contains(":") ? text.strip() : "User:" + text.strip();
+        if (principal.startsWith(":") || principal.endsWith(":")) {
+            throw new IllegalArgumentException("'" + text + "' is not a principal; write a user's name, or TYPE:NAME such as User:ann");
+        }
+        String type = principal.substring(0, principal.indexOf(':'));
+        if (type.equalsIgnoreCase("User") && !type.equals("User")) {
+            throw new IllegalArgumentException("principal types are case-sensitive; write User" + principal.substring(type.length()));
+        }
+        return principal;
+    }
+
+    /** Brokers compare the text of a client's IP address, so a host name would never match. A range in CIDR notation is left to the broker. */
+    static String host(String text) {
+        if (text.equals("*") || text.contains("/")) {
+            return text;
+        }
+        try {
+            return InetAddress.ofLiteral(text).getHostAddress();
+        } catch (IllegalArgumentException other) {
+            throw new IllegalArgumentException("'" + text + "' is not an IP address; ACLs match addresses, not host names", other);
+        }
+    }
+
+    /** In any case, with or without separators: DescribeConfigs, describe-configs, DESCRIBE_CONFIGS. */
+    static AclOperation operation(String text) {
+        List<AclOperation> known = Stream.of(AclOperation.values()).filter(each -> each != AclOperation.UNKNOWN && each != AclOperation.ANY).toList();
+        return known.stream().filter(each -> each.name().replace("_", "").equalsIgnoreCase(text.replaceAll("[-_]", ""))).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not an operation; there are " + spelled(known)));
+    }
+
+    static String spelled(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static String spelled(Collection<AclOperation> operations) {
+        return operations.stream().map(AclNames::spelled).collect(Collectors.joining(", "));
+    }
+}
