@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.record.Draft;
 import io.millrace.cli.record.Form;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -7,9 +8,6 @@ import java.util.List;
 
 /** Records as somebody typed them, on their way to a writer that takes bytes. Those for converters go to the node together. One thread. */
 final class Drafts {
-
-    /** @param what the record is called if it fails */
-    record Draft(String what, byte[] key, byte[] value) {}
 
     /** A request is smaller than what a node takes, unless one record is not. */
     private static final int MOST_BYTES = 256 << 10;
@@ -31,29 +29,28 @@ final class Drafts {
         this.converters = converters;
     }
 
-    /** With a converter at the next {@link #flush} at the latest. */
-    void write(String what, byte[] key, byte[] value) throws IOException {
+    /**
+     * With a converter at the next {@link #flush} at the latest.
+     *
+     * @throws IllegalArgumentException if the key or the value is not of its form
+     */
+    void write(Draft typed) throws IOException {
         Draft draft;
         try {
-            draft = new Draft(what, key == null ? null : keys.write(key), value == null ? null : values.write(value));
+            draft = typed.converted(typed.key() == null ? null : keys.write(typed.key()), typed.value() == null ? null : values.write(typed.value()), List.of());
         } catch (IllegalArgumentException other) {
-            flush();
-            throw new IOException(what + ": " + other.getMessage() + writer.before(), other);
+            throw new IllegalArgumentException(typed.what() + ": " + other.getMessage(), other);
         }
         if (converters == null) {
-            writer.write(what, draft.key(), draft.value());
+            writer.write(draft);
             return;
         }
-        int size = (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
+        int size = (draft.key() == null ? 0 : draft.key().length) + (draft.value() == null ? 0 : draft.value().length);
         if (bytes + size > MOST_BYTES) {
             flush();
         }
         waiting.add(draft);
         bytes += size;
-    }
-
-    boolean isEmpty() {
-        return waiting.isEmpty();
     }
 
     void flush() throws IOException {

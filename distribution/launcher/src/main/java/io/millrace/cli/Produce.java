@@ -1,17 +1,19 @@
 package io.millrace.cli;
 
+import io.millrace.cli.record.Draft;
 import io.millrace.cli.record.Form;
-import io.millrace.cli.record.Lines;
+import io.millrace.cli.record.JsonRecords;
+import io.millrace.cli.record.KeySeparator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import picocli.CommandLine;
@@ -21,31 +23,34 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "produce", sortOptions = false, mixinStandardHelpOptions = true,
-        description = {"Write records into a topic: the values that are given, or each line of the standard input.",
-            "It ends when all of them are acknowledged. What is written is bytes, in any encoding."})
+        description = {"Write records into a topic: the values that are given, or the lines, JSON records or CSV rows of the standard input.",
+            "It ends when all of them are acknowledged. To copy a topic: millrace consume A --json | millrace produce B --json"})
 final class Produce implements Callable<Integer> {
 
-    private static final int MOST_BYTES = 64 << 20;
+    static final int MOST_BYTES = 64 << 20;
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "TOPIC")
-    private String topic;
+    @Parameters(index = "0", paramLabel = "TOPIC", arity = "0..1")
+    private String firstParameter;
 
     @Parameters(index = "1..*", paramLabel = "VALUE", arity = "0..*", description = "A record each; after -- also one that begins with a dash.")
     private List<String> values = List.of();
 
+    @Option(names = {"-t", "--topic"}, paramLabel = "TOPIC", description = "The topic; then all parameters are values.")
+    private String topicOption;
+
     @Option(names = {"-k", "--key"}, description = "Key of all records.")
     private String key;
 
-    @Option(names = {"-K", "--key-separator"}, paramLabel = "TEXT", description = "Ends the key in each value or line, such as : in customer-7:hello.")
+    @Option(names = {"-K", "--key-separator"}, paramLabel = "TEXT", description = "Ends the key in each value or line, such as : in customer-7:hello, or \\t for a tab.")
     private String separator;
 
     @Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Header of all records. Repeatable.")
     private List<String> headers = List.of();
 
-    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Its whole content is one record. Repeatable.")
+    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Its whole content is one record; with --input or --csv it is read like the standard input. Repeatable.")
     private List<Path> files = List.of();
 
     @Option(names = "--tombstone", description = "Write a record of the key without a value, which deletes the key in a compacted topic.")
@@ -61,6 +66,12 @@ final class Produce implements Callable<Integer> {
     @Option(names = {"-p", "--partition"}, description = "Where to (default: by the key).")
     private Integer partition;
 
+    @Option(names = "--repartition", description = "JSON records: choose partitions by the keys, instead of keeping each record's own.")
+    private boolean repartition;
+
+    @Mixin
+    private ProduceInput input;
+
     @Mixin
     private KafkaTarget target;
 
@@ -69,38 +80,24 @@ final class Produce implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (tombstone && (key == null || separator != null || !values.isEmpty() || !files.isEmpty())) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--tombstone needs a --key, and no value");
-        }
-        if (key != null && separator != null) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--key and --key-separator exclude each other");
-        }
-        Map<String, Object> settings = new HashMap<>(Map.of("max.request.size", Integer.toString(MOST_BYTES + (1 << 20)), "buffer.memory", Integer.toString(4 * MOST_BYTES)));
-        settings.putAll(target.settings());
+        boolean isFirstAValue = topicOption != null && firstParameter != null;
+        String topic = KafkaSpelling.name(spec.commandLine(), "topic", isFirstAValue ? null : firstParameter, topicOption);
+        List<String> given = isFirstAValue ? Stream.concat(Stream.of(firstParameter), values.stream()).toList() : values;
+        check(given);
         boolean converted = keyForm == Form.CONVERTER || valueForm == Form.CONVERTER;
         TopicConverters converters = converted ? new TopicConverters(target.node(), keyForm == Form.CONVERTER, valueForm == Form.CONVERTER) : null;
-        try (Writer writer = new Writer(settings, topic, partition, headers.stream().map(this::header).toList(), output.isJson())) {
-            byte[] all = bytes(key);
-            Drafts drafts = new Drafts(writer, topic, keyForm, valueForm, converters);
-            if (tombstone) {
-                drafts.write("the tombstone", all, null);
+        Map<String, Object> client = target.settings();
+        Map<String, Object> settings = new HashMap<>(Map.of("max.request.size", Integer.toString(MOST_BYTES + (1 << 20)), "buffer.memory", Integer.toString(4 * MOST_BYTES)));
+        settings.putAll(client);
+        try (Writer writer = new Writer(settings, topic, partition, headers.stream().map(this::header).toList(), output.isJson());
+                Records records = new Records(client, topic, writer, new Drafts(writer, topic, keyForm, valueForm, converters))) {
+            try {
+                write(given, records);
+            } catch (IllegalArgumentException malformed) {
+                records.idle();
+                throw new IOException(malformed.getMessage() + writer.before(), malformed);
             }
-            for (Path file : files) {
-                if (!Files.isRegularFile(file)) {
-                    throw new IOException("there is no file " + file);
-                }
-                if (Files.size(file) > MOST_BYTES) {
-                    throw new IOException(file + " has " + (Files.size(file) >> 20) + " MB; a record can have " + (MOST_BYTES >> 20));
-                }
-                drafts.write(file.toString(), all, Files.readAllBytes(file));
-            }
-            for (int i = 0; i < values.size(); i++) {
-                write(drafts, writer, "value " + (i + 1), bytes(values.get(i)));
-            }
-            if (!tombstone && files.isEmpty() && values.isEmpty()) {
-                lines(drafts, writer, System.in);
-            }
-            drafts.flush();
+            records.idle();
             long written = writer.finish();
             if (!output.isJson()) {
                 System.out.println("wrote " + written + (written == 1 ? " record to " : " records to ") + topic);
@@ -109,34 +106,111 @@ final class Produce implements Callable<Integer> {
         return 0;
     }
 
-    private void lines(Drafts drafts, Writer writer, InputStream input) throws IOException, InterruptedException {
-        if (Terminal.isTyped()) {
-            System.err.println("Each line is a record; Ctrl-D ends.");
-        }
-        Lines lines = new Lines(input, MOST_BYTES);
-        for (byte[] line = lines.next(); line != null; line = lines.next()) {
-            write(drafts, writer, "line " + lines.number(), line);
-            if (!drafts.isEmpty() && lines.isWaited()) {
-                drafts.flush();
+    private void check(List<String> given) throws IOException {
+        input.check(spec.commandLine());
+        ProduceInput.Format format = input.format();
+        require(!tombstone || key != null && separator == null && given.isEmpty() && files.isEmpty(), "--tombstone needs a --key, and no value");
+        require(key == null || separator == null, "--key and --key-separator exclude each other");
+        require(!input.isGiven() || !tombstone && given.isEmpty() && (files.isEmpty() || format != null),
+                "--input, --csv, --encoding and --keep-empty are for the standard input; name a file with --file and --input or --csv");
+        require(format != ProduceInput.Format.CSV || separator == null && (key == null || !input.hasKeyColumn()), "CSV takes its keys from either --key-column or --key");
+        require(format != ProduceInput.Format.JSON || key == null && separator == null, "JSON records have their own keys; leave out --key and --key-separator");
+        require(!repartition || partition == null && (format == ProduceInput.Format.JSON || format == null && output.isJson()), "--repartition is for JSON records, without --partition");
+        require(partition == null || partition >= 0, "--partition needs a number from 0");
+        for (Path file : files) {
+            if (format == null ? !Files.isRegularFile(file) : !Files.exists(file) || Files.isDirectory(file)) {
+                throw new IOException("there is no file " + file);
+            }
+            if (format == null && Files.size(file) > MOST_BYTES) {
+                throw new IOException(file + " has " + (Files.size(file) >> 20) + " MB; a record can have " + (MOST_BYTES >> 20));
             }
         }
     }
 
-    private void write(Drafts drafts, Writer writer, String what, byte[] value) throws IOException, InterruptedException {
-        if (separator == null) {
-            drafts.write(what, bytes(key), value);
-            return;
+    private void require(boolean isRight, String complaint) {
+        if (!isRight) {
+            throw new CommandLine.ParameterException(spec.commandLine(), complaint);
         }
-        byte[] sought = bytes(separator);
-        int end = 0;
-        while (end + sought.length <= value.length && !Arrays.equals(value, end, end + sought.length, sought, 0, sought.length)) {
-            end++;
+    }
+
+    private void write(List<String> given, Records records) throws IOException, InterruptedException {
+        JsonRecords json = new JsonRecords(keyForm, valueForm);
+        if (tombstone) {
+            records.row(new Draft("the tombstone", null, null));
         }
-        if (end + sought.length > value.length) {
+        for (Path file : files) {
+            if (input.format() == null) {
+                records.row(new Draft(file.toString(), null, Files.readAllBytes(file)));
+                continue;
+            }
+            try (InputStream content = Files.newInputStream(file)) {
+                input.read(content, json, false, records);
+            } catch (IllegalArgumentException malformed) {
+                throw new IllegalArgumentException(file + ": " + malformed.getMessage(), malformed);
+            }
+        }
+        for (int i = 0; i < given.size(); i++) {
+            records.line("value " + (i + 1), bytes(given.get(i)));
+        }
+        if (!tombstone && files.isEmpty() && given.isEmpty()) {
+            if (Terminal.isTyped()) {
+                System.err.println("Each line is a record; Ctrl-D ends.");
+            }
+            input.read(System.in, json, output.isJson() && key == null && separator == null, records);
+        }
+    }
+
+    /** Applies the options about keys and partitions to what is read. */
+    private final class Records implements ProduceInput.Sink, AutoCloseable {
+
+        private final Map<String, Object> client;
+        private final String topic;
+        private final Writer writer;
+        private final Drafts drafts;
+        private final KeySeparator splitter = separator == null ? null : new KeySeparator(separator);
+        private CopiedPartitions partitions;
+
+        Records(Map<String, Object> client, String topic, Writer writer, Drafts drafts) {
+            this.client = client;
+            this.topic = topic;
+            this.writer = writer;
+            this.drafts = drafts;
+        }
+
+        @Override
+        public void line(String what, byte[] line) throws IOException {
+            row(splitter == null ? new Draft(what, null, line) : splitter.split(what, line));
+        }
+
+        @Override
+        public void row(Draft draft) throws IOException {
+            drafts.write(key == null ? draft : draft.converted(bytes(key), draft.value(), List.of()));
+        }
+
+        @Override
+        public void record(Draft draft) throws IOException, InterruptedException {
+            if (repartition || partition != null || draft.partition() == null) {
+                drafts.write(draft.withoutPartition());
+                return;
+            }
+            if (partitions == null) {
+                partitions = new CopiedPartitions(client, topic, writer);
+            }
+            partitions.require(draft.what(), draft.partition());
+            drafts.write(draft);
+        }
+
+        @Override
+        public void idle() throws IOException {
             drafts.flush();
-            throw new IOException(what + " has no '" + separator + "' that ends its key" + writer.before());
         }
-        drafts.write(what, Arrays.copyOf(value, end), Arrays.copyOfRange(value, end + sought.length, value.length));
+
+        @Override
+        public void close() {
+            if (partitions != null) {
+                partitions.close();
+            }
+        }
     }
 
     private Header header(String text) {

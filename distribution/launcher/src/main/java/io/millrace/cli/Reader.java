@@ -1,26 +1,29 @@
 package io.millrace.cli;
 
+import io.millrace.cli.record.LastRecords;
 import io.millrace.cli.record.Position;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Reads partitions without a group, so that nobody notices. One thread. */
+/** Reads partitions without joining a group. With a group's name it starts at that group's offsets and commits what was printed. One thread. */
 final class Reader implements AutoCloseable {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
@@ -30,27 +33,33 @@ final class Reader implements AutoCloseable {
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Offsets offsets;
     private final Collection<TopicPartition> partitions = new ArrayList<>();
-    private final byte[] key;
+    private final KeyFilter keys;
+    private final String group;
     private final RecordLines lines;
+    private Map<TopicPartition, Long> lastCommitted = Map.of();
 
     /**
      * @param partition null for all
-     * @param key null for any
+     * @param group null for none
      * @param patient whether to wait for topics that are not there yet
      */
-    Reader(Map<String, Object> settings, Collection<String> topics, Integer partition, String key, RecordLines lines, boolean patient)
+    Reader(Map<String, Object> settings, Collection<String> topics, Integer partition, KeyFilter keys, String group, RecordLines lines, boolean patient)
             throws IOException, InterruptedException {
         settings.putIfAbsent("isolation.level", "read_committed");
         settings.putIfAbsent("auto.offset.reset", "earliest");
         settings.put("allow.auto.create.topics", "false");
         settings.put("enable.auto.commit", "false");
+        if (group != null) {
+            settings.put("group.id", group);
+        }
         try {
             consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         } catch (KafkaException wrong) {
             throw Answers.told(wrong);
         }
         this.offsets = Offsets.of(consumer);
-        this.key = key == null ? null : key.getBytes(StandardCharsets.UTF_8);
+        this.keys = keys;
+        this.group = group;
         this.lines = lines;
         try {
             for (String topic : topics) {
@@ -83,59 +92,112 @@ final class Reader implements AutoCloseable {
                 .forEach(each -> partitions.add(new TopicPartition(topic, each.partition())));
     }
 
+    /** @param position for partitions in which the group, if any, has no offset */
     void seek(Position position) throws IOException, InterruptedException {
-        offsets.at(position, partitions).forEach(consumer::seek);
+        Map<TopicPartition, Long> start = new HashMap<>(offsets.at(position, partitions));
+        if (position instanceof Position.Offset number && start.values().stream().allMatch(offset -> offset < number.offset())
+                && !number.isTimestamp(offsets.end(partitions).values())) {
+            System.err.println("warning: offset " + number.offset() + " is beyond the end of every partition; reading starts at the end");
+        }
+        if (group != null) {
+            try {
+                consumer.committed(new HashSet<>(partitions)).forEach((partition, committed) -> start.compute(partition, (_, first) -> committed == null ? first : committed.offset()));
+            } catch (KafkaException failed) {
+                throw Answers.told(failed);
+            }
+            // Fails while the group has members, before anything is printed.
+            commit(start);
+        }
+        start.forEach(consumer::seek);
     }
 
     /** Prints the last records, the oldest first, and stands behind them. */
     void last(int count) throws IOException, InterruptedException {
         Map<TopicPartition, Long> beginning = offsets.beginning(partitions);
         Map<TopicPartition, Long> end = offsets.end(partitions);
-        List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
-        long back = count;
-        boolean whole = false;
-        while (!whole && found.size() < count) {
-            found.clear();
-            whole = true;
-            for (TopicPartition partition : partitions) {
-                long from = Math.max(beginning.get(partition), end.get(partition) - back);
-                whole &= from == beginning.get(partition);
-                consumer.seek(partition, from);
+        Map<TopicPartition, Long> from = new HashMap<>(end);
+        LastRecords found = new LastRecords(count);
+        for (List<TopicPartition> wider = List.copyOf(partitions); !wider.isEmpty();) {
+            for (TopicPartition partition : wider) {
+                long span = Math.max(count, WIDER * (end.get(partition) - from.get(partition)));
+                from.put(partition, Math.max(beginning.get(partition), end.get(partition) - span));
             }
-            while (!isAt(end)) {
-                for (ConsumerRecord<byte[], byte[]> record : poll()) {
-                    if (isSought(record) && record.offset() < end.get(new TopicPartition(record.topic(), record.partition()))) {
-                        found.add(record);
-                    }
-                }
-                found.sort(Comparator.comparingLong(ConsumerRecord::timestamp));
-                found.subList(0, Math.max(0, found.size() - count)).clear();
-            }
-            back *= WIDER;
+            found = lastBetween(from, end, count);
+            wider = partitions.stream().filter(partition -> from.get(partition) > beginning.get(partition)).filter(found::needsEarlier).toList();
         }
-        for (ConsumerRecord<byte[], byte[]> record : found) {
+        for (ConsumerRecord<byte[], byte[]> record : found.records()) {
             lines.print(record);
         }
         lines.flush();
         end.forEach(consumer::seek);
     }
 
+    private LastRecords lastBetween(Map<TopicPartition, Long> from, Map<TopicPartition, Long> end, int count) throws IOException {
+        LastRecords found = new LastRecords(count);
+        from.forEach(consumer::seek);
+        while (!isAt(end)) {
+            List<ConsumerRecord<byte[], byte[]>> records = poll(end);
+            BitSet sought = keys.matches(records);
+            for (int i = 0; i < records.size(); i++) {
+                found.add(records.get(i), sought.get(i));
+            }
+        }
+        return found;
+    }
+
     /** @param follow whether to go on when all that is there has been read */
     void read(boolean follow) throws IOException, InterruptedException {
         Map<TopicPartition, Long> end = new HashMap<>(follow ? Map.of() : offsets.end(partitions));
         while (!lines.isFull() && (follow || !isAt(end))) {
-            for (ConsumerRecord<byte[], byte[]> record : poll()) {
-                if (isSought(record) && (follow || record.offset() < end.get(new TopicPartition(record.topic(), record.partition())))) {
-                    lines.print(record);
+            List<ConsumerRecord<byte[], byte[]>> records = poll(end);
+            BitSet sought = keys.matches(records);
+            int done = 0;
+            for (; done < records.size() && !lines.isFull(); done++) {
+                if (sought.get(done)) {
+                    lines.print(records.get(done));
                 }
             }
             lines.flush();
+            if (group != null && !lines.isBroken()) {
+                commitUpTo(records.subList(done, records.size()), end);
+            }
         }
     }
 
-    private ConsumerRecords<byte[], byte[]> poll() throws IOException {
+    /** @param unread polled, but not printed */
+    private void commitUpTo(List<ConsumerRecord<byte[], byte[]>> unread, Map<TopicPartition, Long> end) throws IOException {
+        Map<TopicPartition, Long> next = new HashMap<>();
+        partitions.forEach(partition -> next.put(partition, Math.min(consumer.position(partition), end.getOrDefault(partition, Long.MAX_VALUE))));
+        unread.forEach(record -> next.merge(new TopicPartition(record.topic(), record.partition()), record.offset(), Math::min));
+        commit(next);
+    }
+
+    private void commit(Map<TopicPartition, Long> next) throws IOException {
+        if (next.equals(lastCommitted)) {
+            return;
+        }
+        Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>();
+        next.forEach((partition, offset) -> positions.put(partition, new OffsetAndMetadata(offset)));
         try {
-            return consumer.poll(LOOK_AGAIN);
+            consumer.commitSync(positions);
+            lastCommitted = next;
+        } catch (CommitFailedException | RebalanceInProgressException inUse) {
+            throw new IOException("group " + group + " has active members, and consume does not share partitions with them; stop them, or name another group", inUse);
+        } catch (KafkaException failed) {
+            throw Answers.told(failed);
+        }
+    }
+
+    /** @param end records from there on are left out; partitions without an entry have no end */
+    private List<ConsumerRecord<byte[], byte[]>> poll(Map<TopicPartition, Long> end) throws IOException {
+        try {
+            ConsumerRecords<byte[], byte[]> polled = consumer.poll(LOOK_AGAIN);
+            List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>(polled.count());
+            for (TopicPartition partition : polled.partitions()) {
+                long limit = end.getOrDefault(partition, Long.MAX_VALUE);
+                polled.records(partition).stream().filter(record -> record.offset() < limit).forEach(records::add);
+            }
+            return records;
         } catch (KafkaException failed) {
             throw Answers.told(failed);
         }
@@ -143,10 +205,6 @@ final class Reader implements AutoCloseable {
 
     private boolean isAt(Map<TopicPartition, Long> end) {
         return end.entrySet().stream().allMatch(each -> consumer.position(each.getKey()) >= each.getValue());
-    }
-
-    private boolean isSought(ConsumerRecord<byte[], byte[]> record) {
-        return key == null || Arrays.equals(key, record.key());
     }
 
     @Override

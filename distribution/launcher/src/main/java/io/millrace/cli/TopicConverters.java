@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.record.Draft;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -78,9 +79,9 @@ final class TopicConverters {
     }
 
     /** Writes drafts, as far as the converters take them. */
-    void write(String topic, List<Drafts.Draft> drafts, Writer writer) throws IOException {
+    void write(String topic, List<Draft> drafts, Writer writer) throws IOException {
         List<Object> sent = new ArrayList<>();
-        for (Drafts.Draft draft : drafts) {
+        for (Draft draft : drafts) {
             Map<String, Object> one = new LinkedHashMap<>();
             one.put("key", keys ? json(draft.key()) : null);
             one.put("value", values ? json(draft.value()) : null);
@@ -91,7 +92,7 @@ final class TopicConverters {
             throw new IOException("the node does not tell what its converters write; is it of an earlier version?");
         }
         for (int i = 0; i < written.size(); i++) {
-            Drafts.Draft draft = drafts.get(i);
+            Draft draft = drafts.get(i);
             Map<?, ?> one = (Map<?, ?>) written.get(i);
             if (one.get("problem") != null) {
                 throw new IOException(draft.what() + ": " + one.get("problem") + writer.before());
@@ -100,7 +101,7 @@ final class TopicConverters {
             if (one.get("headers") instanceof List<?> added) {
                 added.forEach(header -> headers.add(new RecordHeader(((Map<?, ?>) header).get("name").toString(), bytes(((Map<?, ?>) header).get("value")))));
             }
-            writer.write(draft.what(), keys ? bytes(one.get("key")) : draft.key(), values ? bytes(one.get("value")) : draft.value(), headers);
+            writer.write(draft.converted(keys ? bytes(one.get("key")) : draft.key(), values ? bytes(one.get("value")) : draft.value(), headers));
         }
     }
 

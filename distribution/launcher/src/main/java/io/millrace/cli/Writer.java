@@ -1,8 +1,10 @@
 package io.millrace.cli;
 
+import io.millrace.cli.record.Draft;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -10,8 +12,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -28,6 +32,7 @@ final class Writer implements AutoCloseable {
     private final boolean json;
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicLong written = new AtomicLong();
+    private final AtomicBoolean hasWarnedOfTimestamps = new AtomicBoolean();
     private final AtomicReference<Failure> failure = new AtomicReference<>();
 
     /** @param json whether to print where each record is */
@@ -45,31 +50,38 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /**
-     * @param what the record is called if it fails
-     * @throws IOException also for an earlier record
-     */
-    void write(String what, byte[] key, byte[] value) throws IOException {
-        write(what, key, value, List.of());
-    }
-
-    /** @param own headers of this record alone */
-    void write(String what, byte[] key, byte[] value, List<Header> own) throws IOException {
+    /** @throws IOException also for an earlier record */
+    void write(Draft draft) throws IOException {
         throwFailure();
-        int bytes = value == null ? 0 : value.length;
+        String what = draft.what();
+        Long timestamp = draft.timestamp();
+        int bytes = draft.value() == null ? 0 : draft.value().length;
         try {
-            producer.send(new ProducerRecord<>(topic, partition, null, key, value, Stream.concat(headers.stream(), own.stream()).toList()), (place, failed) -> {
+            producer.send(new ProducerRecord<>(topic, partition != null ? partition : draft.partition(), timestamp, draft.key(), draft.value(),
+                    Stream.concat(headers.stream(), draft.headers().stream()).toList()), (place, failed) -> {
                 if (failed != null) {
                     failure.compareAndSet(null, new Failure(what, bytes, failed));
-                } else {
-                    written.incrementAndGet();
-                    tell(place);
+                    return;
+                }
+                written.incrementAndGet();
+                tell(place);
+                if (timestamp != null && timestamp != place.timestamp() && !hasWarnedOfTimestamps.getAndSet(true)) {
+                    System.err.println("warning: timestamps are not kept, because " + topic + " has message.timestamp.type=LogAppendTime");
                 }
             });
         } catch (KafkaException failed) {
             failure.compareAndSet(null, new Failure(what, bytes, failed));
         }
         throwFailure();
+    }
+
+    /** How many partitions the topic has. Like a record, it has the cluster create a missing topic. */
+    int partitions(String what) throws IOException {
+        try {
+            return producer.partitionsFor(topic).size();
+        } catch (KafkaException failed) {
+            throw told(new Failure(what, 0, failed));
+        }
     }
 
     private void tell(RecordMetadata place) {
@@ -95,19 +107,29 @@ final class Writer implements AutoCloseable {
 
     private void throwFailure() throws IOException {
         Failure first = failure.get();
-        if (first == null) {
-            return;
+        if (first != null) {
+            throw told(first);
         }
-        if (first.cause() instanceof RecordTooLargeException) {
-            throw new IOException(first.what() + " has " + first.bytes() + " bytes, more than " + topic + " takes; 'millrace topic alter " + topic
-                    + " --set max.message.bytes=N' changes that" + before(), first.cause());
+    }
+
+    private IOException told(Failure first) {
+        Exception cause = first.cause();
+        if (cause instanceof RecordTooLargeException) {
+            return new IOException(first.what() + " has " + first.bytes() + " bytes, more than " + topic + " takes; 'millrace topic alter " + topic
+                    + " --set max.message.bytes=N' changes that" + before(), cause);
         }
-        if (first.cause() instanceof TimeoutException && first.cause().getMessage().contains("not present in metadata")) {
-            throw new IOException(partition == null
-                    ? "there is no topic " + topic + " after " + WAIT_MILLIS / 1000 + " s: the cluster makes none by itself, or is slow; 'millrace topic create " + topic + "' makes it"
-                    : "there is no partition " + partition + " of a topic " + topic + "; 'millrace topic describe " + topic + "' shows those that there are", first.cause());
+        if (cause instanceof TimeoutException && cause.getMessage().contains("not present in metadata")) {
+            if (cause.getMessage().startsWith("Partition")) {
+                return new IOException(first.what() + ": there is no " + (partition == null ? "such partition" : "partition " + partition) + " of a topic " + topic
+                        + "; 'millrace topic describe " + topic + "' shows those that there are" + before(), cause);
+            }
+            // Without the broker's error as the cause, no broker has answered at all.
+            if (cause.getCause() instanceof UnknownTopicOrPartitionException || cause.getCause() instanceof LeaderNotAvailableException) {
+                return new IOException("there is no topic " + topic + " after " + WAIT_MILLIS / 1000 + " s: the cluster makes none by itself, or is slow; 'millrace topic create "
+                        + topic + "' makes it", cause);
+            }
         }
-        throw new IOException(first.what() + ": " + Answers.told(first.cause()).getMessage() + before(), first.cause());
+        return new IOException(first.what() + ": " + Answers.told(cause).getMessage() + before(), cause);
     }
 
     @Override

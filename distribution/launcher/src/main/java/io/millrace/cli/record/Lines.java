@@ -4,9 +4,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
- * Lines as bytes, whatever their encoding. Line ends of Windows and a byte-order mark, which editors leave, belong to no line. One thread.
+ * Lines as bytes, whatever their encoding. Line ends of Windows and a byte-order mark, which editors leave, belong to no line. A lone carriage return
+ * ends a line only in input that has no line feed in its first 64 kB, as old Macs save it. One thread.
  */
 public final class Lines {
 
@@ -18,9 +20,19 @@ public final class Lines {
     private int from;
     private int to;
     private long number;
+    private boolean mustLookAhead;
+    private boolean endsAtReturn;
+    private boolean isAfterReturn;
+    private boolean hasEnded;
 
     /** @param limit bytes of a line that are read at most */
     public Lines(InputStream input, int limit) {
+        this(input, limit, true);
+    }
+
+    /** @param isText false if a lone carriage return never ends a line */
+    public Lines(InputStream input, int limit, boolean isText) {
+        this.mustLookAhead = isText;
         this.input = input;
         this.limit = limit;
     }
@@ -32,11 +44,22 @@ public final class Lines {
 
     /** Whether {@link #next} would have to wait for more of the input. */
     public boolean isWaited() throws IOException {
+        return lineEnd() == to && input.available() == 0;
+    }
+
+    private int lineEnd() {
         int end = from;
-        while (end < to && buffer[end] != '\n') {
+        while (end < to && buffer[end] != '\n' && !(endsAtReturn && buffer[end] == '\r')) {
             end++;
         }
-        return end == to && input.available() == 0;
+        return end;
+    }
+
+    /** Appends to the buffer. A terminal is not asked again after its end. */
+    private void read() throws IOException {
+        int count = hasEnded ? -1 : input.read(buffer, to, buffer.length - to);
+        hasEnded = count < 0;
+        to += Math.max(0, count);
     }
 
     /**
@@ -46,23 +69,36 @@ public final class Lines {
      * @throws IOException also for a line beyond the limit, which is not read to its end
      */
     public byte[] next() throws IOException {
+        if (mustLookAhead) {
+            mustLookAhead = false;
+            while (lineEnd() == to && to < buffer.length && !hasEnded) {
+                read();
+            }
+            endsAtReturn = lineEnd() == to && (hasEnded || IntStream.range(0, to - 1).anyMatch(at -> buffer[at] == '\r'));
+        }
         ByteArrayOutputStream line = null;
         while (true) {
             if (from == to) {
                 from = 0;
-                to = Math.max(0, input.read(buffer));
+                to = 0;
+                read();
                 if (to == 0) {
                     return line == null ? null : whole(line.toByteArray());
                 }
             }
-            int end = from;
-            while (end < to && buffer[end] != '\n') {
-                end++;
+            if (isAfterReturn && buffer[from] == '\n') {
+                from++;
             }
+            isAfterReturn = false;
+            if (from == to) {
+                continue;
+            }
+            int end = lineEnd();
             if (end - from + (line == null ? 0 : line.size()) > limit) {
                 throw new IOException("line " + (number + 1) + " is longer than " + (limit >> 20) + " MB, the most that a record can have");
             }
             boolean ended = end < to;
+            isAfterReturn = ended && buffer[end] == '\r';
             if (ended && line == null) {
                 byte[] all = Arrays.copyOfRange(buffer, from, end);
                 from = end + 1;

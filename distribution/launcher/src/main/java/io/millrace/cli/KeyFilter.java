@@ -1,0 +1,53 @@
+package io.millrace.cli;
+
+import io.millrace.cli.record.Form;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/** {@code consume --key}: the key is written in the form of {@code --key-as}. */
+final class KeyFilter {
+
+    private final String typed;
+    private final byte[] bytes;
+    private final TopicConverters converters;
+
+    /**
+     * @param typed      null for any key
+     * @param converters of keys; null unless that is the form
+     * @throws IllegalArgumentException if the key is not of that form
+     */
+    KeyFilter(String typed, Form form, TopicConverters converters) {
+        this.typed = typed;
+        this.bytes = typed == null ? null : form.write(typed.getBytes(StandardCharsets.UTF_8));
+        this.converters = converters;
+    }
+
+    /** @return the indexes of the records that have the key */
+    BitSet matches(List<ConsumerRecord<byte[], byte[]>> records) throws IOException {
+        BitSet matches = new BitSet();
+        List<ConsumerRecord<byte[], byte[]>> converted = typed == null || converters == null || records.isEmpty() ? null : converters.read(records);
+        for (int i = 0; i < records.size(); i++) {
+            matches.set(i, typed == null || Arrays.equals(bytes, records.get(i).key()) || converted != null && isSameJson(converted.get(i).key()));
+        }
+        return matches;
+    }
+
+    /** Spaces and the order of fields do not matter, and a string needs no quotes. */
+    private boolean isSameJson(byte[] key) {
+        Object found = key == null ? null : value(new String(key, StandardCharsets.UTF_8));
+        return found != null && (found.equals(typed) || Objects.equals(found, value(typed)));
+    }
+
+    private static Object value(String text) {
+        try {
+            return Json.read(text);
+        } catch (IOException _) {
+            return text;
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.millrace.cli.record;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Reads CSV with a header (RFC 4180). Each row becomes a JSON object of strings: no type is guessed, so {@code 007} and {@code 1,50} stay as they are.
+ * Rows are numbered as in a spreadsheet. One thread.
+ */
+public final class CsvRecords {
+
+    private static final JsonFactory JSON = new JsonFactory();
+    private static final String HEADER_ADVICE = "; if there are lines above the header, pass over them with --skip-lines N";
+
+    private final JsonParser csv;
+    private final CsvStart start;
+    private final Consumer<String> warnings;
+    private final List<String> header;
+    private final List<String> names;
+    private final int keyIndex;
+    private long row;
+    private long records;
+    private boolean hasWarnedOfEncoding;
+
+    /**
+     * Reads the header.
+     *
+     * @param input     UTF-8, or Windows-1252 with a warning
+     * @param delimiter null to recognize it in the header
+     * @param keyColumn null for records without keys
+     * @throws IllegalArgumentException if the header cannot be used
+     */
+    public CsvRecords(InputStream input, Character delimiter, int skippedLines, String keyColumn, Consumer<String> warnings) throws IOException {
+        this.start = CsvStart.read(input, delimiter, skippedLines);
+        this.warnings = warnings;
+        this.row = start.linesBefore();
+        csv = new CsvFactory().createParser(start.rest());
+        csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(start.delimiter()));
+        header = nextFilledRow();
+        if (header == null) {
+            throw new IllegalArgumentException("the input has no CSV header; its first line must name the columns");
+        }
+        names = names();
+        keyIndex = keyColumn == null ? -1 : names.indexOf(keyColumn);
+        if (keyColumn != null && keyIndex < 0) {
+            throw new IllegalArgumentException("there is no column '" + keyColumn + "'; the header has " + Printable.of(String.join(", ", names)) + HEADER_ADVICE);
+        }
+    }
+
+    private List<String> names() {
+        List<String> found = new ArrayList<>(header.stream().map(name -> name.replace('\u00a0', ' ').strip()).toList());
+        // Spreadsheets pad rows to the widest one.
+        while (found.size() > 1 && found.getLast().isEmpty()) {
+            found.removeLast();
+        }
+        Set<String> seen = new HashSet<>();
+        for (String name : found) {
+            if (!name.isEmpty() && !seen.add(name)) {
+                throw new IllegalArgumentException("the header (row " + row + ") has the column '" + Printable.of(name) + "' twice; rename one" + HEADER_ADVICE);
+            }
+        }
+        found.stream().filter(name -> name.matches("-?[\\d.,]+")).findFirst()
+                .ifPresent(name -> warnings.accept("row " + row + " is taken as the header, although its column '" + name + "' looks like data"));
+        return found;
+    }
+
+    /**
+     * Blocks.
+     *
+     * @return null at the end
+     * @throws IllegalArgumentException that names a malformed row
+     */
+    public Draft next() throws IOException {
+        List<String> cells = nextFilledRow();
+        while (cells != null && names.size() > 1 && cells.equals(header)) {
+            warnings.accept("row " + row + " repeats the header and is skipped");
+            cells = nextFilledRow();
+        }
+        if (cells == null) {
+            return null;
+        }
+        check(cells);
+        records++;
+        StringWriter value = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(value)) {
+            json.writeStartObject();
+            for (int i = 0; i < names.size(); i++) {
+                if (!names.get(i).isEmpty()) {
+                    json.writeStringField(names.get(i), cells.get(i));
+                }
+            }
+            json.writeEndObject();
+        }
+        boolean hasKey = keyIndex >= 0 && !cells.get(keyIndex).isEmpty();
+        return new Draft("row " + row, hasKey ? cells.get(keyIndex).getBytes(StandardCharsets.UTF_8) : null, value.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void check(List<String> cells) {
+        String advice = records == 0 ? HEADER_ADVICE : "";
+        if (cells.size() < names.size() || cells.stream().skip(names.size()).anyMatch(cell -> !cell.isBlank())) {
+            throw new IllegalArgumentException("row " + row + " has " + cells.size() + (cells.size() == 1 ? " field" : " fields") + ", but the header names " + names.size()
+                    + (cells.size() > names.size() ? "; a field that contains '" + Character.toString(start.delimiter()).replace("\t", "\\t") + "' needs quotes" : "") + advice);
+        }
+        for (int i = 0; i < names.size(); i++) {
+            if (names.get(i).isEmpty() && !cells.get(i).isBlank()) {
+                throw new IllegalArgumentException("row " + row + " has a value in column " + (i + 1) + ", which has no name in the header; name it" + advice);
+            }
+        }
+        if (records == 0 && start.isDelimiterAssumed() && cells.getFirst().chars().anyMatch(sign -> sign != ',' && CsvStart.DELIMITERS.indexOf(sign) >= 0)) {
+            throw new IllegalArgumentException("the header has one column, but row " + row + " seems to have several; if one is right, give --delimiter ," + advice);
+        }
+    }
+
+    private List<String> nextFilledRow() throws IOException {
+        try {
+            while (true) {
+                row++;
+                if (csv.nextToken() == null) {
+                    return null;
+                }
+                List<String> cells = new ArrayList<>();
+                while (csv.nextToken() == JsonToken.VALUE_STRING) {
+                    cells.add(decoded(csv.getText(), cells.isEmpty()));
+                }
+                if (!cells.stream().allMatch(String::isBlank)) {
+                    return cells;
+                }
+            }
+        } catch (JsonProcessingException broken) {
+            throw new IllegalArgumentException("row " + row + " is not valid CSV: " + Printable.of(broken.getOriginalMessage().lines().findFirst().orElse(""))
+                    + "; a quote within a quoted field is written twice", broken);
+        }
+    }
+
+    /** @param raw one character for each byte */
+    private String decoded(String raw, boolean isFirst) {
+        byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
+        String text = Printable.utf8(bytes);
+        if (text != null) {
+            // Files that were concatenated have byte-order marks inside.
+            return isFirst && text.startsWith("\ufeff") ? text.substring(1) : text;
+        }
+        if (!hasWarnedOfEncoding) {
+            hasWarnedOfEncoding = true;
+            warnings.accept("row " + row + " is not UTF-8 and is read as Windows-1252, as Excel saves it in Western locales; name another encoding with --encoding");
+        }
+        return new String(bytes, Charset.forName("windows-1252"));
+    }
+}

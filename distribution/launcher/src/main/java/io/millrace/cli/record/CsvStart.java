@@ -1,0 +1,89 @@
+package io.millrace.cli.record;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * What the beginning of a CSV file says about the rest.
+ *
+ * @param rest               from the header on, with one character for each byte
+ * @param isDelimiterAssumed whether nothing named a delimiter, because the header has one column
+ */
+record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, int linesBefore) {
+
+    static final String DELIMITERS = ",;\t|";
+    private static final String UTF_8_MARK = "\u00ef\u00bb\u00bf";
+    private static final int MAX_LINE_BYTES = 1 << 20;
+
+    /** @throws IllegalArgumentException if the delimiter is ambiguous, or the input is not text */
+    static CsvStart read(InputStream input, Character given, int skippedLines) throws IOException {
+        BufferedReader text = new BufferedReader(new InputStreamReader(input, StandardCharsets.ISO_8859_1));
+        skip(text, UTF_8_MARK);
+        Character delimiter = given;
+        for (int before = 0;; before++) {
+            text.mark(MAX_LINE_BYTES + 2);
+            String line = line(text, before >= skippedLines);
+            if (line != null && (line.startsWith("PK\3\4") || line.indexOf(0) >= 0)) {
+                throw new IllegalArgumentException("the input is not text; save a spreadsheet as CSV first, or name its encoding with --encoding");
+            }
+            if (line != null && line.matches("(?i)\"?sep=.\"?\\s*")) {
+                // Excel's way of naming the delimiter.
+                delimiter = given != null ? given : line.charAt(line.indexOf('=') + 1);
+            } else if (line == null || before >= skippedLines && !line.isBlank()) {
+                text.reset();
+                Character found = delimiter != null || line == null ? delimiter : recognized(line);
+                return new CsvStart(text, found == null ? ',' : found, found == null, before);
+            }
+            if (line.endsWith("\r")) {
+                skip(text, "\n");
+            }
+        }
+    }
+
+    private static void skip(Reader text, String optional) throws IOException {
+        text.mark(optional.length());
+        for (int i = 0; i < optional.length(); i++) {
+            if (text.read() != optional.charAt(i)) {
+                text.reset();
+                return;
+            }
+        }
+    }
+
+    /** @return with the first character of its line end; null at the end */
+    private static String line(BufferedReader text, boolean heedsQuotes) throws IOException {
+        StringBuilder line = new StringBuilder();
+        boolean isQuoted = false;
+        for (int next = text.read(); next >= 0; next = text.read()) {
+            if (!isQuoted && (next == '\n' || next == '\r')) {
+                return line.append((char) next).toString();
+            }
+            if (line.length() == MAX_LINE_BYTES) {
+                throw new IllegalArgumentException("the header is longer than " + (MAX_LINE_BYTES >> 20) + " MB; is the input CSV, and are its quotes closed?");
+            }
+            isQuoted ^= heedsQuotes && next == '"' && (isQuoted || line.isEmpty() || (DELIMITERS + '"').indexOf(line.charAt(line.length() - 1)) >= 0);
+            line.append((char) next);
+        }
+        return line.isEmpty() ? null : line.toString();
+    }
+
+    /** @return the most frequent one outside quotes; null if there is none */
+    private static Character recognized(String header) {
+        String bare = header.replaceAll("\"[^\"]*+\"", "");
+        long most = DELIMITERS.chars().mapToLong(sign -> count(bare, sign)).max().orElseThrow();
+        List<Character> found = DELIMITERS.chars().filter(sign -> most > 0 && count(bare, sign) == most).mapToObj(sign -> (char) sign).toList();
+        if (found.size() > 1) {
+            throw new IllegalArgumentException("the header has as many '" + found.get(0) + "' as '" + found.get(1) + "'; say which one separates fields with --delimiter");
+        }
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    private static long count(String text, int sign) {
+        return text.chars().filter(each -> each == sign).count();
+    }
+}

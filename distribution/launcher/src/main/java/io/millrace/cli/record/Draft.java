@@ -1,0 +1,30 @@
+package io.millrace.cli.record;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.header.Header;
+
+/**
+ * A record that is to be written.
+ *
+ * @param what      what it is called in errors, such as {@code line 7}
+ * @param key       null for none
+ * @param value     null for a tombstone
+ * @param partition null to choose it by the key
+ * @param timestamp milliseconds since 1970; null for now
+ */
+public record Draft(String what, byte[] key, byte[] value, Integer partition, Long timestamp, List<Header> headers) {
+
+    public Draft(String what, byte[] key, byte[] value) {
+        this(what, key, value, null, null, List.of());
+    }
+
+    /** With another key and value, and further headers. */
+    public Draft converted(byte[] otherKey, byte[] otherValue, List<Header> added) {
+        return new Draft(what, otherKey, otherValue, partition, timestamp, added.isEmpty() ? headers : Stream.concat(headers.stream(), added.stream()).toList());
+    }
+
+    public Draft withoutPartition() {
+        return new Draft(what, key, value, null, timestamp, headers);
+    }
+}

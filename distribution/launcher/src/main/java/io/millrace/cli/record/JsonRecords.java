@@ -1,0 +1,210 @@
+package io.millrace.cli.record;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+
+/** Reads records from lines of JSON: the inverse of {@link RecordText#fields}. */
+public record JsonRecords(Form keys, Form values) {
+
+    /** How much a line resembles a record. */
+    public enum Likeness {
+        NONE,
+        /** It has only a record's fields, but so might a user's own object. */
+        SOME,
+        /** It is what {@code consume --json} prints, even if a field or two were removed. */
+        EXPORTED
+    }
+
+    private static final JsonFactory JSON = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build()).build();
+    private static final List<String> METADATA = List.of("topic", "partition", "offset", "timestamp", "headers");
+    private static final List<String> CONTENT = List.of("key", "key_base64", "value", "value_base64");
+    private static final int LEAST_METADATA = 3;
+    private static final long NO_TIMESTAMP = -1;
+
+    public static Likeness likeness(byte[] line) {
+        Set<String> fields = new HashSet<>();
+        try (JsonParser json = JSON.createParser(new String(line, StandardCharsets.UTF_8))) {
+            boolean isObject = json.nextToken() == JsonToken.START_OBJECT;
+            while (isObject && json.nextToken() == JsonToken.FIELD_NAME) {
+                fields.add(json.currentName());
+                json.nextToken();
+                json.skipChildren();
+            }
+        } catch (IOException _) {
+            return Likeness.NONE;
+        }
+        boolean hasValue = fields.contains("value") || fields.contains("value_base64");
+        CONTENT.forEach(fields::remove);
+        return !hasValue || !METADATA.containsAll(fields) ? Likeness.NONE : fields.size() >= LEAST_METADATA ? Likeness.EXPORTED : Likeness.SOME;
+    }
+
+    /**
+     * @return key and value as text of their forms, or as bytes if they were in Base64
+     * @throws IllegalArgumentException that names the line and the field
+     */
+    public Draft read(String what, byte[] line) {
+        String text = Printable.utf8(line);
+        if (text == null) {
+            throw new IllegalArgumentException(what + " is not UTF-8; name its encoding with --encoding");
+        }
+        try (JsonParser json = JSON.createParser(text)) {
+            Draft draft = record(what, json, text);
+            if (json.nextToken() != null) {
+                throw new IllegalArgumentException("something follows the record; write one on each line");
+            }
+            return draft;
+        } catch (JsonProcessingException broken) {
+            throw new IllegalArgumentException(what + " is not one JSON object: " + Printable.of(broken.getOriginalMessage().lines().findFirst().orElse(""))
+                    + "; 'jq -c' writes one on each line", broken);
+        } catch (IOException | IllegalArgumentException wrong) {
+            throw new IllegalArgumentException(what + ": " + Printable.of(String.valueOf(wrong.getMessage())), wrong);
+        }
+    }
+
+    private Draft record(String what, JsonParser json, String text) throws IOException {
+        if (json.nextToken() != JsonToken.START_OBJECT) {
+            throw new IllegalArgumentException("a record is a JSON object such as {\"key\":\"k\",\"value\":\"v\"}");
+        }
+        Set<String> seen = new HashSet<>();
+        byte[] key = null;
+        byte[] value = null;
+        Long partition = null;
+        Long timestamp = null;
+        List<Header> headers = List.of();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String field = once(json, seen);
+            switch (field) {
+                case "key", "key_base64" -> key = content(json, text, field, keys, "--key-as");
+                case "value", "value_base64" -> value = content(json, text, field, values, "--value-as");
+                case "partition" -> partition = number(json, field, 0, Integer.MAX_VALUE);
+                case "timestamp" -> timestamp = number(json, field, NO_TIMESTAMP, Long.MAX_VALUE);
+                case "headers" -> headers = headers(json, text);
+                // They tell where the record came from.
+                case "topic", "offset" -> json.skipChildren();
+                default -> throw new IllegalArgumentException("a record has no field '" + field + "'; there are " + String.join(", ", CONTENT) + ", "
+                        + String.join(", ", METADATA) + ". To write each line as a value, use --input lines");
+            }
+        }
+        if (!seen.contains("value")) {
+            throw new IllegalArgumentException("the field 'value' is missing; a tombstone has \"value\":null");
+        }
+        return new Draft(what, key, value, partition == null ? null : partition.intValue(), timestamp == null || timestamp == NO_TIMESTAMP ? null : timestamp, headers);
+    }
+
+    /** Returns the name of the current field, and moves on to its value. */
+    private static String once(JsonParser json, Set<String> seen) throws IOException {
+        String field = json.currentName();
+        String plain = field.endsWith("_base64") ? field.substring(0, field.length() - "_base64".length()) : field;
+        if (!seen.add(plain)) {
+            throw new IllegalArgumentException("'" + plain + "' and '" + plain + "_base64' exclude each other");
+        }
+        json.nextToken();
+        return field;
+    }
+
+    private static Long number(JsonParser json, String field, long least, long most) throws IOException {
+        if (json.currentToken() == JsonToken.VALUE_NULL) {
+            return null;
+        }
+        if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+                || json.getLongValue() < least || json.getLongValue() > most) {
+            throw new IllegalArgumentException("'" + field + "' must be a whole number from 0 to " + most + (field.equals("timestamp") ? ", in milliseconds since 1970" : ""));
+        }
+        return json.getLongValue();
+    }
+
+    private static List<Header> headers(JsonParser json, String text) throws IOException {
+        List<Header> headers = new ArrayList<>();
+        String shape = "'headers' must be a list such as [{\"name\":\"n\",\"value\":\"v\"}]";
+        if (json.currentToken() == JsonToken.VALUE_NULL) {
+            return headers;
+        }
+        if (json.currentToken() != JsonToken.START_ARRAY) {
+            throw new IllegalArgumentException(shape);
+        }
+        while (json.nextToken() == JsonToken.START_OBJECT) {
+            Set<String> seen = new HashSet<>();
+            String name = null;
+            byte[] value = null;
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                String field = once(json, seen);
+                switch (field) {
+                    case "name" -> name = json.currentToken() == JsonToken.VALUE_STRING ? json.getText() : null;
+                    case "value", "value_base64" -> value = content(json, text, field, Form.TEXT, null);
+                    default -> throw new IllegalArgumentException("a header has no field '" + field + "'; " + shape);
+                }
+            }
+            if (name == null || !seen.contains("value")) {
+                throw new IllegalArgumentException(shape);
+            }
+            headers.add(new RecordHeader(name, value));
+        }
+        if (json.currentToken() != JsonToken.END_ARRAY) {
+            throw new IllegalArgumentException(shape);
+        }
+        return headers;
+    }
+
+    /** @param option the one that sets the form; null if there is none */
+    private static byte[] content(JsonParser json, String text, String field, Form form, String option) throws IOException {
+        JsonToken token = json.currentToken();
+        if (token == JsonToken.VALUE_NULL) {
+            return null;
+        }
+        if (field.endsWith("_base64")) {
+            return base64(json, field, form, option);
+        }
+        if (token.isStructStart()) {
+            // As written, so that no number is rounded.
+            int start = (int) json.currentTokenLocation().getCharOffset();
+            json.skipChildren();
+            return utf8(field, text.substring(start, (int) json.currentTokenLocation().getCharOffset() + 1));
+        }
+        if (token.isNumeric() && form == Form.TEXT) {
+            throw new IllegalArgumentException("'" + field + "' is a number; put it in quotes to write it as text" + (option == null ? "" : ", or give " + option + " as to consume"));
+        }
+        return utf8(field, json.getText());
+    }
+
+    private static byte[] base64(JsonParser json, String field, Form form, String option) throws IOException {
+        if (form != Form.TEXT) {
+            throw new IllegalArgumentException("'" + field + "' has bytes already; leave out " + option);
+        }
+        if (json.currentToken() != JsonToken.VALUE_STRING) {
+            throw new IllegalArgumentException("'" + field + "' must be a string");
+        }
+        try {
+            return Base64.getDecoder().decode(json.getText());
+        } catch (IllegalArgumentException other) {
+            throw new IllegalArgumentException("'" + field + "' is not Base64", other);
+        }
+    }
+
+    private static byte[] utf8(String field, String text) {
+        try {
+            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text.toCharArray()));
+            byte[] bytes = new byte[encoded.remaining()];
+            encoded.get(bytes);
+            return bytes;
+        } catch (CharacterCodingException halved) {
+            throw new IllegalArgumentException("'" + field + "' has half of a surrogate pair, which UTF-8 cannot hold", halved);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.millrace.cli.record;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Keeps the last records of several partitions. Offsets order a partition; timestamps only merge partitions. So a record counts as no older than any before it
+ * in its partition. One thread.
+ */
+public final class LastRecords {
+
+    private record Entry(long time, ConsumerRecord<byte[], byte[]> record) {}
+
+    private static final Comparator<Entry> ORDER = Comparator.comparingLong(Entry::time).thenComparing(entry -> entry.record().topic())
+            .thenComparingInt(entry -> entry.record().partition()).thenComparingLong(entry -> entry.record().offset());
+
+    private final int count;
+    private final PriorityQueue<Entry> kept = new PriorityQueue<>(ORDER);
+    private final Map<TopicPartition, Long> latest = new HashMap<>();
+    private final Map<TopicPartition, Long> firstTimes = new HashMap<>();
+    private final Map<TopicPartition, Long> added = new HashMap<>();
+
+    public LastRecords(int count) {
+        this.count = count;
+    }
+
+    /**
+     * Takes the records of each partition in the order of their offsets.
+     *
+     * @param isSought false for one that is filtered out, and only tells how far back the partition was read
+     */
+    public void add(ConsumerRecord<byte[], byte[]> record, boolean isSought) {
+        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+        firstTimes.putIfAbsent(partition, record.timestamp());
+        if (isSought) {
+            added.merge(partition, 1L, Long::sum);
+            kept.add(new Entry(latest.merge(partition, record.timestamp(), Math::max), record));
+            if (kept.size() > count) {
+                kept.remove();
+            }
+        }
+    }
+
+    /** Whether records before those that were added could be among the last ones. */
+    public boolean needsEarlier(TopicPartition partition) {
+        return added.getOrDefault(partition, 0L) < count && (kept.size() < count || firstTimes.getOrDefault(partition, Long.MAX_VALUE) > kept.element().time());
+    }
+
+    /** The oldest first. */
+    public List<ConsumerRecord<byte[], byte[]>> records() {
+        return kept.stream().sorted(ORDER).map(Entry::record).toList();
+    }
+}
