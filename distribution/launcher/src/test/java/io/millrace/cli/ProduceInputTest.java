@@ -151,7 +151,7 @@ class ProduceInputTest {
     @ParameterizedTest
     @ValueSource(strings = {"id,name\n007,Z\u00fcrich\n2,\"a,;b\"", "\ufeffid;name\r\n007;Z\u00fcrich\r\n2;\"a,;b\"\r\n", "id\tname\r007\tZ\u00fcrich\r2\ta,;b\r",
         "sep=|\r\nid|name\r\n007|Z\u00fcrich\r\n2|a,;b\r\n", "\n\n id , name ,,\n007,Z\u00fcrich,,\n,,,\n\n2,\"a,;b\",,\n",
-        "id,name\n007,Z\u00fcrich\n\ufeffid,name\n2,\"a,;b\"\n"})
+        "id, name\n007, Z\u00fcrich\n2, \"a,;b\"\n", "id,name\n007,Z\u00fcrich\n\ufeffid,name\n2,\"a,;b\"\n"})
     void csvIsReadAsSpreadsheetsSaveIt(String text) throws Exception {
         assertThat(values(bytes(text), "--csv")).isEqualTo(PEOPLE);
         assertThat(values(("\ufeff" + text.replaceFirst("^\ufeff", "")).getBytes(Charset.forName("UTF-16LE")), "--csv")).isEqualTo(PEOPLE);
@@ -165,7 +165,7 @@ class ProduceInputTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"a,b/1,2/1,2,3 | row 3 has 3 fields", "a,b/1 | row 2 has 1 field", "a,b/1,\"2/3,4 | row 2 is not valid CSV", "a,a/1,2 | 'a' twice",
-        "Title/a,b/1,2 | --skip-lines", "Title/a;b/1;2 | --skip-lines", "Title,,/a,b,c | --skip-lines", "a,,b/1,2,3 | column 2", "a,b;c/1,2 | --delimiter", "/ | no CSV header"})
+        "Title/a,b/1,2 | --skip-lines", "Title/Date/a;b/1;2 | --skip-lines", "Title,,/a,b,c | --skip-lines", "a,,b/1,2,3 | column 2", "a,b;c/1,2 | --delimiter", "/ | no CSV header"})
     void csvThatWouldBeMisreadIsRejected(String lines, String complaint) {
         assertThatThrownBy(() -> read(bytes(lines.replace('/', '\n')), "--csv")).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(complaint);
     }

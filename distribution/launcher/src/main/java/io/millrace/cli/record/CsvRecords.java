@@ -6,13 +6,16 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,6 +30,10 @@ public final class CsvRecords {
     private static final JsonFactory JSON = new JsonFactory();
     private static final String HEADER_ADVICE = "; if there are lines above the header, pass over them with --skip-lines N";
 
+    /** How many rows may turn out to have been a preamble. */
+    private static final int FIRST_ROWS = 10;
+
+    private final Deque<Draft> ahead = new ArrayDeque<>();
     private final JsonParser csv;
     private final CsvStart start;
     private final Consumer<String> warnings;
@@ -49,7 +56,7 @@ public final class CsvRecords {
         this.start = CsvStart.read(input, delimiter, skippedLines);
         this.warnings = warnings;
         this.row = start.linesBefore();
-        csv = new CsvFactory().createParser(start.rest());
+        csv = new CsvFactory().configure(CsvParser.Feature.TRIM_SPACES, start.isSpaced()).createParser(start.rest());
         csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(start.delimiter()));
         header = nextFilledRow();
         if (header == null) {
@@ -86,6 +93,15 @@ public final class CsvRecords {
      * @throws IllegalArgumentException that names a malformed row
      */
     public Draft next() throws IOException {
+        // A header of one column is often a title. Then the error should come before any record does.
+        boolean looksAhead = start.isDelimiterAssumed() && records == 0;
+        for (Draft draft = looksAhead ? read() : null; draft != null; draft = records < FIRST_ROWS ? read() : null) {
+            ahead.add(draft);
+        }
+        return ahead.isEmpty() ? read() : ahead.remove();
+    }
+
+    private Draft read() throws IOException {
         List<String> cells = nextFilledRow();
         while (cells != null && names.size() > 1 && cells.equals(header)) {
             warnings.accept("row " + row + " repeats the header and is skipped");
@@ -111,7 +127,7 @@ public final class CsvRecords {
     }
 
     private void check(List<String> cells) {
-        String advice = records == 0 ? HEADER_ADVICE : "";
+        String advice = records < FIRST_ROWS ? HEADER_ADVICE : "";
         if (cells.size() < names.size() || cells.stream().skip(names.size()).anyMatch(cell -> !cell.isBlank())) {
             throw new IllegalArgumentException("row " + row + " has " + cells.size() + (cells.size() == 1 ? " field" : " fields") + ", but the header names " + names.size()
                     + (cells.size() > names.size() ? "; a field that contains '" + Character.toString(start.delimiter()).replace("\t", "\\t") + "' needs quotes" : "") + advice);
@@ -121,7 +137,7 @@ public final class CsvRecords {
                 throw new IllegalArgumentException("row " + row + " has a value in column " + (i + 1) + ", which has no name in the header; name it" + advice);
             }
         }
-        if (records == 0 && start.isDelimiterAssumed() && cells.getFirst().chars().anyMatch(sign -> sign != ',' && CsvStart.DELIMITERS.indexOf(sign) >= 0)) {
+        if (records < FIRST_ROWS && start.isDelimiterAssumed() && cells.getFirst().chars().anyMatch(sign -> sign != ',' && CsvStart.DELIMITERS.indexOf(sign) >= 0)) {
             throw new IllegalArgumentException("the header has one column, but row " + row + " seems to have several; if one is right, give --delimiter ," + advice);
         }
     }

@@ -13,8 +13,9 @@ import java.util.List;
  *
  * @param rest               from the header on, with one character for each byte
  * @param isDelimiterAssumed whether nothing named a delimiter, because the header has one column
+ * @param isSpaced           whether the header has a space after every delimiter, as people type it
  */
-record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, int linesBefore) {
+record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, boolean isSpaced, int linesBefore) {
 
     static final String DELIMITERS = ",;\t|";
     private static final String UTF_8_MARK = "\u00ef\u00bb\u00bf";
@@ -37,7 +38,7 @@ record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, int lin
             } else if (line == null || before >= skippedLines && !line.isBlank()) {
                 text.reset();
                 Character found = delimiter != null || line == null ? delimiter : recognized(line);
-                return new CsvStart(text, found == null ? ',' : found, found == null, before);
+                return new CsvStart(text, found == null ? ',' : found, found == null, found != null && isSpaced(line, found), before);
             }
             if (line.endsWith("\r")) {
                 skip(text, "\n");
@@ -74,13 +75,22 @@ record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, int lin
 
     /** @return the most frequent one outside quotes; null if there is none */
     private static Character recognized(String header) {
-        String bare = header.replaceAll("\"[^\"]*+\"", "");
+        String bare = withoutQuoted(header);
         long most = DELIMITERS.chars().mapToLong(sign -> count(bare, sign)).max().orElseThrow();
         List<Character> found = DELIMITERS.chars().filter(sign -> most > 0 && count(bare, sign) == most).mapToObj(sign -> (char) sign).toList();
         if (found.size() > 1) {
             throw new IllegalArgumentException("the header has as many '" + found.get(0) + "' as '" + found.get(1) + "'; say which one separates fields with --delimiter");
         }
         return found.isEmpty() ? null : found.getFirst();
+    }
+
+    private static boolean isSpaced(String header, char delimiter) {
+        String bare = header == null ? "" : withoutQuoted(header);
+        return bare.indexOf(delimiter) >= 0 && bare.replace(delimiter + " ", "").indexOf(delimiter) < 0;
+    }
+
+    private static String withoutQuoted(String line) {
+        return line.replaceAll("\"[^\"]*+\"", "");
     }
 
     private static long count(String text, int sign) {
