@@ -13,10 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
@@ -89,9 +87,7 @@ final class DeleteTopics implements Handler {
             }
             TopicImage topic = find(asked);
             call.check(AclOperation.DELETE, ResourceType.TOPIC, topic.name());
-            if (Topic.isInternal(topic.name())) {
-                throw new InvalidTopicException("topic " + topic.name() + " is internal: groups and transactions live in it");
-            }
+            ProtectedTopics.checkDeletion(topic.name());
             quota.take(topic.partitions());
             metadata.topicChanges().delete(topic.id());
             return result.setName(topic.name()).setTopicId(topic.id());

@@ -91,7 +91,7 @@ final class DescribeTopicPartitions implements Handler {
 
     private DescribeTopicPartitionsResponseTopic describe(Call call, TopicImage topic, int from, int to) {
         DescribeTopicPartitionsResponseTopic described = new DescribeTopicPartitionsResponseTopic().setName(topic.name()).setTopicId(topic.id())
-                .setIsInternal(Topic.isInternal(topic.name())).setTopicAuthorizedOperations(Operations.ofTopic(call, topic.name()));
+                .setIsInternal(ProtectedTopics.isInternal(topic.name())).setTopicAuthorizedOperations(Operations.ofTopic(call, topic.name()));
         for (int index = from; index < to; index++) {
             DescribedPartition partition = DescribedPartition.of(metadata, topic, index);
             PartitionState state = partition.state();

@@ -67,7 +67,8 @@ final class IncrementalAlterConfigs implements Handler {
     private void alter(ConfigResource resource, List<Op> ops, boolean validateOnly) {
         switch (resource.type()) {
             case TOPIC, BROKER, GROUP, CLIENT_METRICS ->
-                metadata.configChanges().alter(resource, new ConfigAlteration(resource.type(), ops, metadata.settings()), validateOnly);
+                metadata.configChanges().alter(resource,
+                        ProtectedTopics.keepingCompaction(resource, new ConfigAlteration(resource.type(), ops, metadata.settings())), validateOnly);
             case BROKER_LOGGER -> {
                 LoggerLevels.checkNode(resource.name(), metadata.self().idString());
                 loggers.alter(ops, validateOnly);

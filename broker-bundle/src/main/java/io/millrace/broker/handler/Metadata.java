@@ -104,13 +104,13 @@ final class Metadata implements Handler {
             return describe(call, topic, operations);
         } catch (RuntimeException refused) {
             return new MetadataResponseTopic().setName(isById(asked) ? null : asked.name()).setTopicId(asked.topicId())
-                    .setIsInternal(!isById(asked) && Topic.isInternal(asked.name()))
+                    .setIsInternal(!isById(asked) && ProtectedTopics.isInternal(asked.name()))
                     .setErrorCode(Failure.of(call, asked.name(), refused).code());
         }
     }
 
     private TopicImage create(Call call, String name) {
-        if (Topic.isInternal(name) || name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
+        if (ProtectedTopics.isInternal(name) || name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
             return unknown(name);
         }
         if (call.may(AclOperation.CREATE, ResourceType.CLUSTER, Caller.CLUSTER)) {
@@ -130,7 +130,7 @@ final class Metadata implements Handler {
     }
 
     private MetadataResponseTopic describe(Call call, TopicImage topic, boolean operations) {
-        MetadataResponseTopic described = new MetadataResponseTopic().setName(topic.name()).setTopicId(topic.id()).setIsInternal(Topic.isInternal(topic.name()));
+        MetadataResponseTopic described = new MetadataResponseTopic().setName(topic.name()).setTopicId(topic.id()).setIsInternal(ProtectedTopics.isInternal(topic.name()));
         for (int index = 0; index < topic.partitions(); index++) {
             DescribedPartition partition = DescribedPartition.of(metadata, topic, index);
             PartitionState state = partition.state();

@@ -2,13 +2,15 @@ package io.millrace.remote;
 
 import io.millrace.api.broker.Broker;
 import io.millrace.api.broker.GroupMember;
+import io.millrace.api.broker.PlatformTopics;
 import io.millrace.remote.group.Group;
 import io.millrace.remote.settings.ClusterSettings;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** The cluster as the platform's broker. */
-record RemoteBroker(ClusterSettings cluster, String clusterId, Group group) implements Broker {
+record RemoteBroker(ClusterSettings cluster, String clusterId, Group group, Set<String> platformTopics) implements Broker, PlatformTopics {
 
     @Override
     public String bootstrapServers() {

@@ -2,6 +2,7 @@ package io.millrace.remote;
 
 import io.millrace.api.broker.Broker;
 import io.millrace.api.cluster.Cluster;
+import io.millrace.api.config.NodeConfig;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.log.LocalLogs;
@@ -15,6 +16,8 @@ import io.millrace.remote.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -66,6 +69,14 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
     private void open() {
         try (var _ = PluginScope.of(Admin.class.getClassLoader())) {
             String clusterId = reach();
+            NodeConfig config = NodeConfig.of(context);
+            Set<String> names = ClusterSettings.stateTopics(config);
+            StateTopics topics = new StateTopics(admin, clusterId, names, config.data().resolve(StateTopics.FILE));
+            // Before anything creates a lost topic again.
+            for (Optional<String> obstacle = topics.obstacle(); obstacle.isPresent(); obstacle = topics.obstacle()) {
+                say(obstacle.get());
+                Thread.sleep(PAUSE_MILLIS);
+            }
             reached = true;
             unreached.ends(System.currentTimeMillis());
             LOG.info("works on the Kafka cluster {} at {}", clusterId, settings.bootstrap());
@@ -77,10 +88,12 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
             synchronized (services) {
                 services.add(context.registerService(LocalLogs.class, logs, null));
                 services.add(context.registerService(Cluster.class, group, null));
-                services.add(context.registerService(Broker.class, new RemoteBroker(settings, clusterId, group), null));
+                services.add(context.registerService(Broker.class, new RemoteBroker(settings, clusterId, group, names), null));
+                services.add(context.registerService(HealthCheck.class, topics, null));
             }
+            topics.watch();
         } catch (InterruptedException e) {
-            LOG.debug("stopped before the cluster was reached");
+            LOG.debug("stopped");
         }
     }
 

@@ -2,6 +2,8 @@ package io.millrace.connect.store;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
@@ -15,6 +17,12 @@ public record InternalTopics(InternalTopic configs, InternalTopic offsets, Inter
     /** On the platform's own broker. */
     public static final InternalTopics OWN = new InternalTopics(InternalTopic.own("connect-configs"), InternalTopic.own("connect-offsets"),
             InternalTopic.own("connect-status"), "connect");
+
+    /** Whether a missing topic once existed: the runtime creates configs, offsets and statuses in that order, so a later one proves it. */
+    boolean isLost(InternalTopic topic, Set<String> existing) {
+        return !existing.contains(topic.name())
+                && Stream.of(configs, offsets, statuses).dropWhile(other -> !other.equals(topic)).map(InternalTopic::name).anyMatch(existing::contains);
+    }
 
     /** The record that stores an offset; to be sent by the task's producer. */
     public ProducerRecord<byte[], byte[]> offset(String connector, Map<String, ?> partition, Map<String, ?> offset) {

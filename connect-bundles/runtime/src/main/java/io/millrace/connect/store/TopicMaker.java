@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
@@ -43,7 +44,7 @@ final class TopicMaker {
         TopicMaker maker = new TopicMaker(admin, topic);
         try {
             // Whoever may not create topics may still use one that is there.
-            int found = topic.isForeign() ? maker.find() : 0;
+            int found = topic.isForeign() ? maker.find() : maker.findOwn();
             return found > 0 ? found : maker.create();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -73,6 +74,29 @@ final class TopicMaker {
                 default -> throw new ConnectException(topic + " cannot be made: " + e.getCause(), e.getCause());
             }
         }
+    }
+
+    /** @return how many partitions are used, or 0 if the topic has never existed */
+    private int findOwn() throws InterruptedException, TimeoutException {
+        Set<String> existing;
+        try {
+            existing = get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        } catch (ExecutionException e) {
+            throw new ConnectException(topic + " cannot be looked up: " + e.getCause(), e.getCause());
+        }
+        if (InternalTopics.OWN.isLost(topic, existing)) {
+            throw new UnfitTopicException(topic + " has been deleted, and with it the state that connectors kept there; restore the data directory, or go on without"
+                    + " that state: millrace topic create " + topic.name() + " --partitions 1 --set " + POLICY + "=" + COMPACT);
+        }
+        if (!existing.contains(topic.name())) {
+            return 0;
+        }
+        String policy = policy();
+        if (!policy.equals(COMPACT)) {
+            throw new UnfitTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state of connectors; set " + POLICY + "="
+                    + COMPACT + " with kafka-configs or on the console");
+        }
+        return topic.partitions();
     }
 
     private int foundNow() throws InterruptedException, TimeoutException {

@@ -30,10 +30,24 @@ public record ClusterSettings(String bootstrap, Map<String, String> clients, Str
                 clients.put(key, config.get(key));
             }
         }
+        // A client instantiates every provider that it is told of, also one that only a plugin has.
+        if (clients.values().stream().noneMatch(value -> value.contains("${"))) {
+            clients.keySet().removeIf(key -> key.startsWith("config.providers"));
+        }
         String group = config.get("group.id");
-        String configs = config.get("config.storage.topic");
-        return new ClusterSettings(config.get(BOOTSTRAP), Map.copyOf(clients), group, configs.isEmpty() ? group + "-configs" : configs,
+        return new ClusterSettings(config.get(BOOTSTRAP), Map.copyOf(clients), group, topic(config, "config", "-configs"),
                 config.getInt("session.timeout.ms"), config.getInt("heartbeat.interval.ms"), config.getInt("rebalance.timeout.ms"));
+    }
+
+    /** The topics that hold the state of the configured group. */
+    public static Set<String> stateTopics(NodeConfig config) {
+        return Set.copyOf(List.of(topic(config, "config", "-configs"), topic(config, "offset", "-offsets"), topic(config, "status", "-status"),
+                config.get("group.id") + "-nodes"));
+    }
+
+    private static String topic(NodeConfig config, String kind, String suffix) {
+        String named = config.get(kind + ".storage.topic");
+        return named.isEmpty() ? config.get("group.id") + suffix : named;
     }
 
     /** For a client of that name. */

@@ -1,0 +1,49 @@
+package io.millrace.broker.handler;
+
+import io.millrace.api.broker.PlatformTopics;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.internals.Topic;
+
+/** What no client may do to the topics that hold the state of the broker or of the platform. Pure. */
+final class ProtectedTopics {
+
+    private ProtectedTopics() { }
+
+    /** Whether clients leave the topic out of plain lists and pattern subscriptions. */
+    static boolean isInternal(String topic) {
+        return Topic.isInternal(topic) || PlatformTopics.BUILT_IN.contains(topic);
+    }
+
+    static void checkDeletion(String topic) {
+        if (Topic.isInternal(topic)) {
+            throw new InvalidTopicException("topic " + topic + " is internal: groups and transactions live in it");
+        }
+        if (PlatformTopics.BUILT_IN.contains(topic)) {
+            throw new InvalidTopicException("topic " + topic + " is internal and cannot be deleted: it holds the state"
+                    + " of connectors; delete a connector with 'millrace connector delete'");
+        }
+    }
+
+    /** The same change, which fails if it would let retention delete an internal topic's records. */
+    static UnaryOperator<Map<String, String>> keepingCompaction(ConfigResource resource,
+            UnaryOperator<Map<String, String>> change) {
+        if (resource.type() != ConfigResource.Type.TOPIC || !isInternal(resource.name())) {
+            return change;
+        }
+        return before -> {
+            Map<String, String> after = change.apply(before);
+            String was = before.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
+            String policy = after.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").strip();
+            if (!policy.equals(TopicConfig.CLEANUP_POLICY_COMPACT) && !policy.equals(was)) {
+                throw new PolicyViolationException("topic " + resource.name() + " is internal and must keep"
+                        + " cleanup.policy=compact, or retention would delete the state in it");
+            }
+            return after;
+        };
+    }
+}

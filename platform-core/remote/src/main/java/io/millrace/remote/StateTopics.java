@@ -1,0 +1,173 @@
+package io.millrace.remote;
+
+import io.millrace.api.health.HealthCheck;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices when a topic that holds the platform's state is deleted or no longer compacted, which a foreign cluster
+ * cannot be made to refuse. The ids of the topics that this node has used are kept in its data directory. Thread-safe.
+ */
+final class StateTopics implements HealthCheck {
+
+    static final String FILE = "state-topics.properties";
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateTopics.class);
+    private static final int ANSWER_SECONDS = 10;
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+    private final Admin admin;
+    private final String clusterId;
+    private final Set<String> names;
+    private final Path file;
+    private volatile List<Finding> findings = List.of();
+
+    StateTopics(Admin admin, String clusterId, Set<String> names, Path file) {
+        this.admin = admin;
+        this.clusterId = clusterId;
+        this.names = new TreeSet<>(names);
+        this.file = file;
+    }
+
+    /** Why the node must not start on these topics: one is lost, or that cannot be told yet. */
+    Optional<String> obstacle() throws InterruptedException {
+        try {
+            return Files.exists(file) ? check().stream().findFirst() : Optional.empty();
+        } catch (ExecutionException | TimeoutException | IOException e) {
+            return Optional.of("the topics " + names + " cannot be checked against " + file + ": " + e);
+        }
+    }
+
+    /** Checks until the thread is interrupted; often at first, when the topics are being created. */
+    void watch() throws InterruptedException {
+        Duration pause = FIRST_PAUSE;
+        while (true) {
+            Thread.sleep(pause);
+            pause = Duration.ofSeconds(Math.min(pause.toSeconds() + 1, LONGEST_PAUSE.toSeconds()));
+            List<Finding> before = findings;
+            try {
+                check();
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.debug("the cluster does not describe {}; the group's own check reports that", names, e);
+            } catch (IOException e) {
+                findings = List.of(finding(FILE, file + " cannot be used: " + e));
+            }
+            findings.stream().filter(found -> !before.contains(found)).forEach(found -> LOG.error(found.detail()));
+        }
+    }
+
+    /** @return the losses */
+    private List<String> check() throws InterruptedException, ExecutionException, TimeoutException, IOException {
+        Properties known = read();
+        List<String> losses = new ArrayList<>();
+        List<Finding> found = new ArrayList<>();
+        boolean isChanged = false;
+        for (String name : names) {
+            StateTopic topic = describe(name);
+            if (topic == null) {
+                continue;
+            }
+            String key = clusterId + "/" + name;
+            Optional<String> loss = topic.loss(known.getProperty(key))
+                    .map(what -> what + "; to go on with what is there now, remove its line from " + file);
+            loss.ifPresent(losses::add);
+            loss.or(topic::risk).ifPresent(problem -> found.add(finding(name, problem)));
+            if (loss.isEmpty() && topic.isUsable()) {
+                isChanged |= !topic.id().equals(known.setProperty(key, topic.id()));
+            }
+        }
+        findings = List.copyOf(found);
+        if (isChanged) {
+            write(known);
+        }
+        return losses;
+    }
+
+    /** @return null if the name is invalid or the user may not see it, which those who use the topic report */
+    private StateTopic describe(String name) throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            Uuid id = get(admin.describeTopics(List.of(name)).topicNameValues().get(name)).topicId();
+            return new StateTopic(name, id == null || id.equals(Uuid.ZERO_UUID) ? StateTopic.NO_ID : id.toString(),
+                    policy(name));
+        } catch (ExecutionException e) {
+            return switch (e.getCause()) {
+                case UnknownTopicOrPartitionException _ -> StateTopic.missing(name);
+                case AuthorizationException _, InvalidTopicException _ -> null;
+                default -> throw e;
+            };
+        }
+    }
+
+    private String policy(String name) throws InterruptedException, ExecutionException, TimeoutException {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        try {
+            ConfigEntry policy = get(admin.describeConfigs(List.of(resource)).values().get(resource))
+                    .get("cleanup.policy");
+            return policy == null ? StateTopic.COMPACT : policy.value();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof UnsupportedVersionException) {
+                // Kafka Connect takes it on trust then, too.
+                return StateTopic.COMPACT;
+            }
+            throw e;
+        }
+    }
+
+    private Properties read() throws IOException {
+        Properties known = new Properties();
+        if (Files.exists(file)) {
+            try (Reader reader = Files.newBufferedReader(file)) {
+                known.load(reader);
+            }
+        }
+        return known;
+    }
+
+    private void write(Properties known) throws IOException {
+        Path next = file.resolveSibling(FILE + ".new");
+        try (var writer = Files.newBufferedWriter(next, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+                StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC)) {
+            known.store(writer, "CLUSTER/TOPIC=ID of the topics that hold this node's state");
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static Finding finding(String name, String problem) {
+        return new Finding("state topic", name, State.DEGRADED, problem);
+    }
+
+    private static <T> T get(KafkaFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public List<Finding> findings() {
+        return findings;
+    }
+}
