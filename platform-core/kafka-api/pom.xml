@@ -17,6 +17,9 @@
     <!-- For connectors that link to it; its REST server's libraries stay away. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <!-- For the login module that workers' JAAS files name. -->
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-basic-auth-extension</artifactId><version>${kafka.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <!-- Parses the version ranges of connect-runtime's configuration classes. -->
     <dependency><groupId>org.apache.maven</groupId><artifactId>maven-artifact</artifactId><version>${maven.artifact.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>

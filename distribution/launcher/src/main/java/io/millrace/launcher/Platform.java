@@ -90,7 +90,7 @@ public final class Platform {
     public static Platform start(Options options) throws StartFailure {
         List<BundleFile> files = SystemBundles.of(options.home(), options.bundles(), options.isRemote());
         EtcFolder etc = new EtcFolder(options.etc());
-        Configuration configuration = configuration(options, etc, SystemBundles.keys(files));
+        Configuration configuration = configuration(options, etc, files);
         List<String> unread = etc.unread();
         Map<String, String> values = configuration.values();
         DataFolder data = DataFolder.claim(options.data());
@@ -105,7 +105,8 @@ public final class Platform {
                 LogLevels.offer(framework.getBundleContext());
                 MaskedLog.follow(framework.getBundleContext());
                 Map<Boolean, List<BundleFile>> byNeed = files.stream().collect(Collectors.partitioningBy(file -> file.level() <= LAST_REQUIRED_LEVEL));
-                Platform platform = new Platform(options, values, data, framework, install(framework, byNeed.get(true)), byNeed.get(false));
+                List<BundleFile> required = WorkerEnvironment.withClientClasses(byNeed.get(true), options, values, data.framework());
+                Platform platform = new Platform(options, values, data, framework, install(framework, required), byNeed.get(false));
                 platform.begin();
                 return platform;
             } catch (BundleException | IOException | StartFailure failed) {
@@ -119,7 +120,8 @@ public final class Platform {
         }
     }
 
-    private static Configuration configuration(Options options, EtcFolder etc, SystemBundles.Keys keys) throws StartFailure {
+    private static Configuration configuration(Options options, EtcFolder etc, List<BundleFile> files) throws StartFailure {
+        SystemBundles.Keys keys = SystemBundles.keys(files);
         Configuration configuration = new Configuration(keys.declared(), keys.foreign());
         if (!options.etc().equals(Options.of(options.home()).etc())) {
             etc.check();
@@ -130,7 +132,8 @@ public final class Platform {
         configuration.apply(options.data().toString(), OwnPorts.of(options.data(), options.overrides().containsKey(Options.JOIN)));
         etc.apply(configuration);
         if (options.overrides().containsKey(Options.WORKER)) {
-            WorkerFile.read(Path.of(options.overrides().get(Options.WORKER))).apply(configuration);
+            WorkerEnvironment.adoptSystemProperties();
+            WorkerFile.read(Path.of(options.overrides().get(Options.WORKER)), WorkerEnvironment.classPath(files)).apply(configuration);
         }
         configuration.apply("command line", options.overrides());
         return configuration;

@@ -18,6 +18,7 @@ import io.millrace.kernel.http.OpenNetwork;
 import io.millrace.kernel.http.HttpListener.Door;
 import io.millrace.kernel.http.PublicUrl;
 import io.millrace.kernel.http.Round;
+import io.millrace.kernel.http.WorkerRest;
 import io.millrace.kernel.metrics.Metrics;
 import io.millrace.kernel.plugin.HotDeploy;
 import io.millrace.kernel.plugin.LivePlugins;
@@ -67,6 +68,8 @@ public final class Activator implements BundleActivator {
     private static final int RESTORE_END_SECONDS = 3;
 
     private HttpListener http;
+    /** Null unless the settings of a Kafka Connect worker shape the REST interface. */
+    private WorkerRest worker;
     private LivePlugins plugins;
     private HotDeploy deploy;
     private StatusResource status;
@@ -83,10 +86,14 @@ public final class Activator implements BundleActivator {
         // The broker has started before: it decides whether anybody has to log in.
         ServiceReference<Access> rules = context.getServiceReference(Access.class);
         Access access = rules == null ? null : context.getService(rules);
-        Door door = door(config, access);
-        OpenNetwork open = OpenNetwork.of(config, access != null, door.entrance().isClosed());
+        worker = access == null ? WorkerRest.of(context, config) : null;
+        Door door = worker == null ? door(config, access) : worker.door();
+        OpenNetwork open = OpenNetwork.of(config, access != null, door.entrance().isClosed() || worker != null && worker.authenticates());
         http = HttpListener.open(context, config.get("http.listen"), config.getLong("http.body.max.bytes"), door);
         LOG.info("REST interface at {}{}", http.address().contains("://") ? "" : "http://", http.address());
+        if (worker != null) {
+            worker.openFurtherListeners(config.getLong("http.body.max.bytes"));
+        }
 
         Path folder = config.data().resolve("plugins");
         plugins = new LivePlugins(context, folder, shippedFolders(context, config), limits, rules(config), InstantSource.system());
@@ -137,9 +144,6 @@ public final class Activator implements BundleActivator {
 
     private static Door door(NodeConfig config, Access access) throws IOException {
         boolean isEncrypted = config.getBoolean("http.encrypt");
-        if (isEncrypted && access == null) {
-            throw new IOException("http.encrypt=true: there is no broker, whose certificate is used");
-        }
         PublicUrl publicUrl = PublicUrl.parse(config.get(PublicUrl.KEY));
         Entrance entrance = Entrance.of(access, config.data().resolve("run"), isEncrypted || publicUrl.isEncrypted(),
                 Duration.ofMillis(config.getLong("http.session.idle.ms")));
@@ -152,6 +156,9 @@ public final class Activator implements BundleActivator {
             membership.close();
         }
         http.close();
+        if (worker != null) {
+            worker.close();
+        }
         deploy.close();
         // First, so that a restore under way ends with the plugin it is at.
         plugins.close();

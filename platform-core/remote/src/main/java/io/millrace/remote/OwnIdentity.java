@@ -17,6 +17,7 @@ import org.osgi.framework.ServiceReference;
 final class OwnIdentity {
 
     private static final String FILE = "member.id";
+    private static final String HTTPS = "https://";
     /** Property of the kernel's services. */
     private static final String HTTP_ADDRESS = "millrace.http.address";
 
@@ -26,6 +27,11 @@ final class OwnIdentity {
         String machine = machine();
         ServiceReference<PluginManager> kernel = context.getServiceReference(PluginManager.class);
         String http = kernel == null ? config.get("http.listen") : String.valueOf(kernel.getProperty(HTTP_ADDRESS));
+        if (http.startsWith(HTTPS)) {
+            // By the configured name, which is the one in the certificate.
+            String listen = config.get("http.listen");
+            http = listen.substring(0, listen.lastIndexOf(':')) + http.substring(http.lastIndexOf(':'));
+        }
         String told = config.get("rest.advertised.host.name");
         String host = http.substring(0, http.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
         if (!told.isEmpty() || host.isEmpty() || host.equals("0.0.0.0") || host.matches("[0:]+")) {

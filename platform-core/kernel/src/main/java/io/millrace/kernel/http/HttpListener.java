@@ -62,9 +62,13 @@ public final class HttpListener implements AutoCloseable {
      *
      * @param encryption null for none
      */
-    public record Door(Entrance entrance, SSLContext encryption, PublicUrl publicUrl) {
+    public record Door(Entrance entrance, SSLContext encryption, PublicUrl publicUrl, ListenerPolicy policy) {
 
         static final Door OPEN = new Door(Entrance.OPEN, null, PublicUrl.NONE);
+
+        public Door(Entrance entrance, SSLContext encryption, PublicUrl publicUrl) {
+            this(entrance, encryption, publicUrl, ListenerPolicy.NONE);
+        }
 
         private String scheme() {
             return encryption == null ? "" : "https://";
@@ -93,10 +97,10 @@ public final class HttpListener implements AutoCloseable {
 
     /** As above, for clients that are not taken as they come. */
     public static HttpListener open(BundleContext context, String listen, long largestBody, Door door) throws IOException {
-        HttpListener listener = new HttpListener(bind(listen, door), new Router(context), largestBody, new Neighbours(context, door.entrance().isClosed() ? door.encryption() : null), door);
+        HttpListener listener = new HttpListener(bind(listen, door), new Router(context), largestBody, new Neighbours(context, door.entrance().isClosed() ? door.encryption() : null, door.policy()), door);
         listener.router.open();
         for (HttpServer server : listener.servers) {
-            server.createContext("/", listener::serve);
+            server.createContext("/", listener::serve).getFilters().addAll(door.policy().filters());
             server.setExecutor(listener.requests);
             server.start();
         }
@@ -118,7 +122,7 @@ public final class HttpListener implements AutoCloseable {
                 for (InetSocketAddress address : addresses) {
                     // The port is the same at all of them, also if any will do.
                     int port = servers.isEmpty() ? address.getPort() : servers.getFirst().getAddress().getPort();
-                    servers.add(bind(listen, new InetSocketAddress(address.getAddress(), port), door.encryption()));
+                    servers.add(bind(listen, new InetSocketAddress(address.getAddress(), port), door));
                 }
                 return List.copyOf(servers);
             } catch (IOException taken) {
@@ -130,7 +134,8 @@ public final class HttpListener implements AutoCloseable {
         }
     }
 
-    private static HttpServer bind(String listen, InetSocketAddress address, SSLContext encryption) throws IOException {
+    private static HttpServer bind(String listen, InetSocketAddress address, Door door) throws IOException {
+        SSLContext encryption = door.encryption();
         try {
             if (encryption == null) {
                 return HttpServer.create(address, BACKLOG);
@@ -142,6 +147,7 @@ public final class HttpListener implements AutoCloseable {
                     SSLParameters taken = encryption.getDefaultSSLParameters();
                     // Other nodes show theirs.
                     taken.setWantClientAuth(true);
+                    door.policy().configure(taken);
                     parameters.setSSLParameters(taken);
                 }
             });
@@ -184,7 +190,9 @@ public final class HttpListener implements AutoCloseable {
         try (exchange) {
             Routed routed = new Routed();
             HttpAnswer answer = answerTo(exchange, routed);
-            answer(exchange, answer);
+            if (!ExchangeBody.isAnswered(exchange)) {
+                answer(exchange, answer);
+            }
             String method = METHODS.contains(exchange.getRequestMethod()) ? exchange.getRequestMethod() : "other";
             traffic.answered(routed.path, method, answer.status(), System.nanoTime() - began);
         } catch (IOException e) {
@@ -231,7 +239,7 @@ public final class HttpListener implements AutoCloseable {
                 throw BoundedBody.tooLarge(limit);
             }
             HttpCall call = new HttpCall(method.equals("HEAD") ? "GET" : method, target.path(), target.query(), Map.copyOf(headers),
-                    new BoundedBody(exchange.getRequestBody(), limit));
+                    new ExchangeBody(exchange, limit));
             HttpAnswer elsewhere = elsewhere(resource.duty(), uri, call);
             return elsewhere != null ? elsewhere : resource.handle(call);
         } catch (HttpError e) {

@@ -27,17 +27,19 @@ public final class Neighbours implements AutoCloseable {
     private final BundleContext context;
     /** Null where nodes need not show who they are. */
     private final SSLContext certificates;
+    private final ListenerPolicy policy;
     /** Null until it is needed: a node that is alone does not load the classes that it takes. */
     private NodeClient client;
 
     public Neighbours(BundleContext context) {
-        this(context, null);
+        this(context, null, ListenerPolicy.NONE);
     }
 
     /** @param certificates this node's, and those that it trusts; null where nodes need not show who they are */
-    Neighbours(BundleContext context, SSLContext certificates) {
+    Neighbours(BundleContext context, SSLContext certificates, ListenerPolicy policy) {
         this.context = context;
-        this.certificates = certificates;
+        this.certificates = policy.nodeClient(certificates);
+        this.policy = policy;
     }
 
     /** @return null as long as this node is alone, or has no broker yet */
@@ -92,7 +94,8 @@ public final class Neighbours implements AutoCloseable {
         }
         Map<String, String> addressed = new HashMap<>(headers);
         addressed.put(ADDRESSEE, addressee(node.id()));
-        return client().send(name(node), address, method, target, addressed, body, limit);
+        addressed.putAll(policy.nodeHeaders(cluster, self()));
+        return client().send(name(node), policy.nodeAddress(node, address), method, target, addressed, body, limit);
     }
 
     /** With the cluster's id: on one machine another cluster may have taken the port of a node that is gone. */

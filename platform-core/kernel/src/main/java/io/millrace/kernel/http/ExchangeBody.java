@@ -1,0 +1,40 @@
+package io.millrace.kernel.http;
+
+import com.sun.net.httpserver.HttpExchange;
+import io.millrace.api.http.DuplexBody;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Map;
+
+/** The size-limited body of a request, through which a resource can also stream its response. */
+final class ExchangeBody extends FilterInputStream implements DuplexBody {
+
+    private static final int CHUNKED = 0;
+
+    private final HttpExchange exchange;
+    private final long limit;
+
+    ExchangeBody(HttpExchange exchange, long limit) {
+        super(new BoundedBody(exchange.getRequestBody(), limit));
+        this.exchange = exchange;
+        this.limit = limit;
+    }
+
+    /** Whether the response has begun, so that no other one can be sent. */
+    static boolean isAnswered(HttpExchange exchange) {
+        return exchange.getResponseCode() > 0;
+    }
+
+    @Override
+    public OutputStream respond(int status, Map<String, String> headers) throws IOException {
+        headers.forEach(exchange.getResponseHeaders()::set);
+        exchange.sendResponseHeaders(status, CHUNKED);
+        return exchange.getResponseBody();
+    }
+
+    @Override
+    public void restartLimit() {
+        in = new BoundedBody(exchange.getRequestBody(), limit);
+    }
+}
