@@ -171,6 +171,7 @@ class PagesIT {
             reader.read("docs/plugins.md", folder.resolve("plugins"), Map.of(
                     "millrace plugin install", "cp " + PLUGINS.resolve("debezium-connector-postgres-plugin.tar.gz").toAbsolutePath() + " .\n+"));
             reader.read("docs/console.md", folder.resolve("console"), Map.of());
+            reader.read("docs/rest-proxy.md", folder.resolve("rest-proxy"), Map.of());
             reader.read("docs/streams.md", folder.resolve("streams"), Map.of(
                     "{\"name\": \"wordcount\"", "cp $BLOCK job.json\nmillrace job delete wordcount\nmillrace job create job.json",
                     "millrace plugin update", "cp wordcount-1.0.0.jar wordcount-1.1.0.jar\n+"));

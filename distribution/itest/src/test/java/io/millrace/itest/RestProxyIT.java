@@ -1,56 +1,196 @@
 package io.millrace.itest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records over HTTP by the requests that the REST proxy's documentation has as examples. */
+/** Records over HTTP. Statuses, error codes and offsets are those of confluentinc/kafka-rest. */
 class RestProxyIT {
 
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String CONSUMER = "/consumers/readers/instances/";
+    private static final int BODY_LIMIT = 50_000;
 
-    @TempDir
-    private Path folder;
+    private static Millrace millrace;
+    private static String topics;
 
-    @Test
-    void aGroupOfHttpClientsGoesOnWhereTheLastOneLeft() throws Exception {
-        try (Millrace millrace = Millrace.start(folder.resolve("data"))) {
-            String cluster = millrace.get("/v3/clusters").path("data").path(0).path("cluster_id").asText();
-            JsonNode sent = millrace.send("POST", "/v3/clusters/" + cluster + "/topics/orders/records",
-                    "{\"key\": {\"type\": \"STRING\", \"data\": \"k1\"}, \"value\": {\"type\": \"JSON\", \"data\": {\"id\": 9007199254740993}}}");
-            assertThat(sent.path("error_code").asInt()).isEqualTo(200);
-            assertThat(sent.path("offset").asInt(-1)).isZero();
+    private record Answer(int status, String body) {
 
-            join(millrace, "one");
-            List<JsonNode> first = read(millrace, "one", 1);
-            assertThat(first.getFirst().path("key").asText()).isEqualTo("k1");
-            assertThat(first.getFirst().path("value").path("id").asLong()).isEqualTo(9007199254740993L);
-            millrace.send("DELETE", CONSUMER + "one", null);
+        JsonNode json() throws IOException {
+            return JSON.readTree(body);
+        }
 
-            JsonNode offsets = millrace.send("POST", "/topics/orders", "{\"records\": [{\"value\": \"Mg==\"}, {\"value\": \"Mw==\"}]}").path("offsets");
-            assertThat(offsets.findValuesAsText("offset")).containsExactly("1", "2");
-            join(millrace, "two");
-            assertThat(read(millrace, "two", 2)).extracting(record -> record.path("value").asInt()).containsExactly(2, 3);
+        void assertError(int code, String named) throws IOException {
+            assertThat(json().path("error_code").asInt()).as(body).isEqualTo(code);
+            assertThat(status).as(body).isEqualTo(code > 999 ? code / 100 : code);
+            assertThat(json().path("message").asText()).contains(named);
         }
     }
 
-    private static void join(Millrace millrace, String name) throws IOException, InterruptedException {
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        millrace = Millrace.start(folder.resolve("data"), "--set", "http.body.max.bytes=" + BODY_LIMIT, "--set",
+                "group.initial.rebalance.delay.ms=0");
+        millrace.await("the proxy", LIMIT, () -> millrace.answers("/v3/clusters"));
+        topics = "/v3/clusters/" + millrace.get("/v3/clusters").at("/data/0/cluster_id").asText() + "/topics";
+    }
+
+    @AfterAll
+    static void stop() {
+        millrace.close();
+    }
+
+    /** @param body with ' for " */
+    private static Answer ask(String method, String path, String body) throws IOException, InterruptedException {
+        String type = path.startsWith("/v3") ? "application/json" : "application/vnd.kafka.json.v2+json";
+        HttpResponse<String> response = HTTP.send(HttpRequest.newBuilder(URI.create(millrace.url() + path))
+                .timeout(LIMIT).header("Content-Type", type)
+                .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"'))).build(),
+                HttpResponse.BodyHandlers.ofString());
+        return new Answer(response.statusCode(), response.body());
+    }
+
+    private static long endOffset(String topic) throws IOException, InterruptedException {
+        return millrace.get("/topics/" + topic + "/partitions/0/offsets").path("end_offset").asLong();
+    }
+
+    @Test
+    void aGroupOfHttpClientsGoesOnWhereTheLastOneLeft() throws Exception {
+        JsonNode sent = millrace.send("POST", topics + "/orders/records",
+                "{\"key\": {\"type\": \"STRING\", \"data\": \"k1\"}, \"value\": {\"type\": \"JSON\", \"data\": {\"id\": 9007199254740993}}}");
+        assertThat(sent.path("error_code").asInt()).isEqualTo(200);
+        assertThat(sent.path("offset").asInt(-1)).isZero();
+
+        join("one");
+        List<JsonNode> first = read(CONSUMER + "one", "", 1);
+        assertThat(first.getFirst().path("key").asText()).isEqualTo("k1");
+        assertThat(first.getFirst().path("value").path("id").asLong()).isEqualTo(9007199254740993L);
+        millrace.send("DELETE", CONSUMER + "one", null);
+
+        JsonNode offsets = millrace.send("POST", "/topics/orders", "{\"records\": [{\"value\": \"Mg==\"}, {\"value\": \"Mw==\"}]}").path("offsets");
+        assertThat(offsets.findValuesAsText("offset")).containsExactly("1", "2");
+        join("two");
+        assertThat(read(CONSUMER + "two", "", 2)).extracting(record -> record.path("value").asInt()).containsExactly(2, 3);
+    }
+
+    @Test
+    void aConsumerCommitsTheLastRecordThatItNamesAndSeeksByTime() throws Exception {
+        ask("POST", topics + "/ledger/records", "{'timestamp': '2026-01-01T00:00:00Z', 'value': {'data': 1}}"
+                + " {'timestamp': '2026-01-02T00:00:00Z', 'value': {'data': 2}} {'value': {'data': 3}}");
+        String consumer = "/consumers/ledger/instances/a";
+        String partition = "{'topic': 'ledger', 'partition': 0";
+        ask("POST", "/consumers/ledger", "{'name': 'a', 'format': 'json', 'auto.commit.enable': 'false'}");
+        ask("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
+
+        ask("POST", consumer + "/offsets", "{'offsets': [" + partition + ", 'offset': 1, 'metadata': 'file-7'}]}");
+        JsonNode committed = ask("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}").json();
+        assertThat(committed.at("/offsets/0/offset").asInt()).isEqualTo(2);
+        assertThat(committed.at("/offsets/0/metadata").asText()).isEqualTo("file-7");
+
+        ask("POST", consumer + "/positions", "{'timestamps': [" + partition + ", 'timestamp': '2026-01-01T12:00:00Z'}]}");
+        assertThat(read(consumer, "&max_bytes=1", 1).getFirst().path("offset").asInt()).isEqualTo(1);
+        // The record that was fetched and not handed out survives a new assignment.
+        ask("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
+        assertThat(read(consumer, "", 1).getFirst().path("offset").asInt()).isEqualTo(2);
+
+        ask("POST", consumer + "/positions/beginning", "{'partitions': [" + partition + "}]}");
+        ask("POST", consumer + "/offsets", "");
+        assertThat(ask("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}").json()
+                .at("/offsets/0/offset").asInt(-1)).isZero();
+    }
+
+    @Test
+    void eachRecordOfARequestSucceedsOrFailsByItself() throws Exception {
+        ask("POST", topics, "{'topic_name': 'small', 'configs': [{'name': 'max.message.bytes', 'value': 1000}]}");
+        Answer v2 = ask("POST", "/topics/small",
+                "{'records': [{'value': '" + "x".repeat(20_000) + "'}, {'value': 1}, {'partition': 9}, {'value': 2}]}");
+        assertThat(v2.status()).isEqualTo(200);
+        assertThat(v2.json().findValuesAsText("error_code")).containsExactly("50002", "null", "40402", "null");
+        assertThat(v2.json().at("/offsets/0/error").asText()).contains("20002 bytes", "max.message.bytes is 1000");
+
+        Answer v3 = ask("POST", topics + "/small/records",
+                "{'value': {'data': 3}} {'headers': [{'key': 'a'}]} {'value': {'data': 4}} {'value': ");
+        assertThat(v3.body().lines().map(RestProxyIT::code)).containsExactly(200, 400, 200, 400);
+        assertThat(endOffset("small")).isEqualTo(4);
+    }
+
+    @Test
+    void aStreamIsAnsweredWhileItLastsAndOnlyItsRecordsHaveASizeLimit() throws Exception {
+        URI url = URI.create(millrace.url());
+        try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+            socket.setSoTimeout((int) LIMIT.toMillis());
+            OutputStream out = socket.getOutputStream();
+            BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+            out.write(("POST " + topics + "/stream/records HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked"
+                    + "\r\nContent-Type: application/json\r\n\r\n").getBytes(UTF_8));
+            for (int size : List.of(BODY_LIMIT / 2, BODY_LIMIT / 2, BODY_LIMIT / 2, BODY_LIMIT * 3 / 2)) {
+                String record = "{\"value\": {\"data\": \"" + "x".repeat(size) + "\"}}";
+                out.write((Integer.toHexString(record.length()) + "\r\n" + record + "\r\n").getBytes(UTF_8));
+                String report = in.lines().filter(line -> line.startsWith("{")).findFirst().orElseThrow();
+                assertThat(code(report)).as(report).isEqualTo(size < BODY_LIMIT ? 200 : 413);
+            }
+        }
+        assertThat(endOffset("stream")).isEqualTo(3);
+    }
+
+    @Test
+    void whatIsNotSupportedIsRefusedWithTheStatusThatClientsKnow() throws Exception {
+        assertThat(ask("POST", topics, "{'topic_name': 'dry', 'validate_only': true}").status()).isEqualTo(200);
+        ask("GET", topics + "/dry", "").assertError(40403, "");
+        ask("GET", "/topics/dry", "").assertError(40401, "");
+        ask("POST", topics + "?validate_only=true", "{'topic_name': 'dry'}").assertError(400, "validate_only");
+        ask("DELETE", topics + "/dry", "{'validate_only': true}").assertError(422, "validate_only");
+        ask("POST", topics, "{'topic_name': 'dry', 'replication_factor': 7}").assertError(40002, "replication factor");
+        ask("POST", topics, "{'topic_name': 'dry', 'configs': [{'name': 'x', 'value': ''}]}").assertError(40002, "x");
+        ask("POST", topics + "/dry/records", "{'value': {'name': 'x'}}").assertError(400, "name");
+        ask("POST", "/v3/clusters/other/topics/dry/records", "{'value': {'data': 1}}").assertError(404, "other");
+        ask("GET", topics.replace("topics", "consumer-groups/nobody"), "").assertError(404, "nobody");
+        assertThat(millrace.get("/topics").toString()).doesNotContain("dry");
+    }
+
+    @Test
+    void thePlatformsTopicsAreHiddenAndCannotBeDeleted() throws Exception {
+        assertThat(millrace.get("/topics").toString() + millrace.get(topics)).doesNotContain("connect-");
+        assertThat(millrace.get("/topics?internal=true").toString())
+                .contains("connect-configs", "connect-offsets", "connect-status");
+        ask("DELETE", topics + "/connect-configs", "").assertError(40002, "internal");
+    }
+
+    private static int code(String report) {
+        return Integer.parseInt(report.replaceFirst("\\{\"error_code\":(\\d+).*", "$1"));
+    }
+
+    private static void join(String name) throws IOException, InterruptedException {
         millrace.send("POST", "/consumers/readers", "{\"name\": \"" + name + "\", \"format\": \"json\", \"auto.offset.reset\": \"earliest\"}");
         millrace.send("POST", CONSUMER + name + "/subscription", "{\"topics\": [\"orders\"]}");
     }
 
-    private static List<JsonNode> read(Millrace millrace, String name, int count) {
+    private static List<JsonNode> read(String consumer, String parameters, int count) {
         List<JsonNode> records = new ArrayList<>();
-        millrace.await(count + " records", Duration.ofSeconds(20), () -> {
+        millrace.await(count + " records", LIMIT, () -> {
             try {
-                millrace.get(CONSUMER + name + "/records?timeout=1000").forEach(records::add);
+                millrace.get(consumer + "/records?timeout=1000" + parameters).forEach(records::add);
                 return records.size() >= count;
             } catch (IOException | InterruptedException e) {
                 throw new AssertionError(e);

@@ -1,6 +1,7 @@
 package io.millrace.console.client;
 
 import io.millrace.api.broker.Broker;
+import io.millrace.api.broker.PlatformTopics;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.plugin.PluginScope;
 import java.time.Duration;
@@ -8,14 +9,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -26,13 +31,16 @@ public final class KafkaClients implements AutoCloseable {
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
     /** Kept between requests; more are made if more ask at once. */
     private static final int IDLE_READERS = 2;
+    private static final int LARGEST_REQUEST = 64 << 20;
 
     private final Supplier<Broker> brokers;
     private final String principal;
     private final Deque<Consumer<byte[], byte[]>> readers = new ArrayDeque<>();
+    private final Semaphore oneAtATime = new Semaphore(1, true);
     private String address;
     private Admin admin;
     private Producer<byte[], byte[]> producer;
+    private Producer<byte[], byte[]> soleProducer;
 
     /**
      * @param brokers   gives null while there is none
@@ -68,11 +76,39 @@ public final class KafkaClients implements AutoCloseable {
     public synchronized Producer<byte[], byte[]> producer() {
         look();
         if (producer == null) {
-            Map<String, Object> settings = settings("http-producer", Map.of("acks", "all", "enable.idempotence", true, "max.block.ms", 5_000L,
-                    "delivery.timeout.ms", 30_000, "request.timeout.ms", 20_000, "max.request.size", 64 << 20));
-            producer = make(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
+            producer = newProducer("http-producer", Map.of());
         }
         return producer;
+    }
+
+    /** Sends a record in a batch of its own, and waits for the result. @throws org.apache.kafka.common.KafkaException if it is not written */
+    public RecordMetadata sendAlone(ProducerRecord<byte[], byte[]> record) throws InterruptedException {
+        oneAtATime.acquire();
+        try {
+            return got(soleProducer().send(record));
+        } finally {
+            oneAtATime.release();
+        }
+    }
+
+    private synchronized Producer<byte[], byte[]> soleProducer() {
+        look();
+        if (soleProducer == null) {
+            soleProducer = newProducer("http-large-producer", Map.of("linger.ms", 0, "buffer.memory", LARGEST_REQUEST));
+        }
+        return soleProducer;
+    }
+
+    private Producer<byte[], byte[]> newProducer(String clientId, Map<String, ?> more) {
+        Map<String, Object> settings = settings(clientId, Map.of("acks", "all", "enable.idempotence", true, "max.block.ms", 5_000L,
+                "delivery.timeout.ms", 30_000, "request.timeout.ms", 20_000, "max.request.size", LARGEST_REQUEST));
+        settings.putAll(more);
+        return make(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
+    }
+
+    /** The names of the topics that hold the platform's state. */
+    public Set<String> platformTopics() {
+        return PlatformTopics.of(broker());
     }
 
     /** A consumer of the caller's own, who closes it. */
@@ -117,7 +153,7 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /** The result, or the client's own exception. */
-    public static <T> T got(KafkaFuture<T> future) throws InterruptedException {
+    public static <T> T got(Future<T> future) throws InterruptedException {
         try {
             return future.get();
         } catch (ExecutionException e) {
@@ -160,6 +196,10 @@ public final class KafkaClients implements AutoCloseable {
         if (producer != null) {
             producer.close(CLOSE_LIMIT);
             producer = null;
+        }
+        if (soleProducer != null) {
+            soleProducer.close(CLOSE_LIMIT);
+            soleProducer = null;
         }
         if (admin != null) {
             admin.close(CLOSE_LIMIT);

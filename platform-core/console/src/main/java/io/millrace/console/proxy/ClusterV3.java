@@ -19,7 +19,7 @@ final class ClusterV3 {
     /** @throws ProxyError unless it is this one */
     void check(String id) {
         if (!id.equals(id())) {
-            throw new ProxyError(404, "there is no cluster " + id + " here; this one is " + id());
+            throw new ProxyError(ProxyError.NOT_FOUND, "there is no cluster " + id + " here; this one is " + id());
         }
     }
 
@@ -47,7 +47,7 @@ final class ClusterV3 {
 
     /** As the client itself reaches this node. */
     String url(HttpCall call, String... path) {
-        StringBuilder url = new StringBuilder("http://").append(call.headers().getOrDefault("host", "localhost")).append("/v3/clusters/").append(id());
+        StringBuilder url = new StringBuilder(call.baseUrl()).append("/v3/clusters/").append(id());
         for (String segment : path) {
             url.append('/').append(URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20"));
         }

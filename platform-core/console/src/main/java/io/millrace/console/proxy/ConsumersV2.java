@@ -1,6 +1,5 @@
 package io.millrace.console.proxy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpAnswer;
@@ -11,13 +10,13 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -27,8 +26,8 @@ final class ConsumersV2 {
 
     private static final String INSTANCE = "/consumers/*/instances/*";
     private static final long LONGEST_WAIT_MS = 60_000;
-    private static final long USUAL_WAIT_MS = 5_000;
     private static final long MOST_BYTES = 64L << 20;
+    private static final Pattern EMBEDDED_FORMAT = Pattern.compile("application/vnd\\.kafka\\.[a-z]+\\.v2");
 
     private final Instances instances;
 
@@ -40,14 +39,14 @@ final class ConsumersV2 {
         HttpAnswer answer(Instance instance, HttpCall call) throws Exception;
     }
 
-    void serve(Routes routes) {
-        routes.on("POST", "/consumers/*", (call, path) -> create(call, path.getFirst()));
+    void serve(ProxyRoutes routes) {
+        routes.withBody("POST", "/consumers/*", (call, path) -> create(call, path.getFirst()));
         routes.on("DELETE", INSTANCE, (_, path) -> {
             instances.delete(path.getFirst(), path.get(1));
             return HttpAnswer.empty(204);
         });
-        on(routes, "GET", "/records", this::records);
-        on(routes, "POST", "/subscription", (instance, call) -> done(() -> subscribe(instance, Json.body(call))));
+        on(routes, "GET", "/records", this::records, "timeout", "max_bytes");
+        withBody(routes, "POST", "/subscription", (instance, call) -> done(() -> subscribe(instance, Fields.of(call, "topics", "topic_pattern"))));
         on(routes, "GET", "/subscription", (instance, _) -> {
             ObjectNode answer = Json.object();
             ArrayNode topics = answer.putArray("topics");
@@ -55,26 +54,27 @@ final class ConsumersV2 {
             return Json.answer(200, Format.PLAIN, answer);
         });
         on(routes, "DELETE", "/subscription", (instance, _) -> done(instance::unsubscribe));
-        on(routes, "POST", "/assignments", (instance, call) -> done(() -> instance.assign(partitions(Json.body(call)))));
+        withBody(routes, "POST", "/assignments", (instance, call) -> done(() -> instance.assign(partitions(call))));
         on(routes, "GET", "/assignments", (instance, _) -> {
             ObjectNode answer = Json.object();
             ArrayNode partitions = answer.putArray("partitions");
             instance.assignment().forEach(partition -> partitions.addObject().put("topic", partition.topic()).put("partition", partition.partition()));
             return Json.answer(200, Format.PLAIN, answer);
         });
-        on(routes, "POST", "/positions", (instance, call) -> done(() -> instance.seek(offsets(Json.body(call)))));
-        on(routes, "POST", "/positions/beginning", (instance, call) -> done(() -> instance.seekToBeginning(partitions(Json.body(call)))));
-        on(routes, "POST", "/positions/end", (instance, call) -> done(() -> instance.seekToEnd(partitions(Json.body(call)))));
-        on(routes, "POST", "/offsets", (instance, call) -> {
-            ObjectNode body = Json.body(call);
-            instance.commit(body.isEmpty() ? null : offsets(body));
+        withBody(routes, "POST", "/positions", (instance, call) -> done(() -> seek(instance, Fields.of(call, "offsets", "partitions", "timestamps"))));
+        withBody(routes, "POST", "/positions/beginning", (instance, call) -> done(() -> instance.seekToBeginning(partitions(call))));
+        withBody(routes, "POST", "/positions/end", (instance, call) -> done(() -> instance.seekToEnd(partitions(call))));
+        withBody(routes, "POST", "/offsets", (instance, call) -> {
+            // Either way the answer comes when the commit is done, so that a failure is never hidden.
+            ProxyRoutes.flag(call, "async");
+            commit(instance, Fields.of(call, "offsets", "partitions"));
             // Clients know the proxy's answer, which is always this one.
             return Json.answer(200, Format.PLAIN, Json.MAPPER.createArrayNode());
-        });
-        on(routes, "GET", "/offsets", (instance, call) -> {
+        }, "async");
+        withBody(routes, "GET", "/offsets", (instance, call) -> {
             ObjectNode answer = Json.object();
             ArrayNode offsets = answer.putArray("offsets");
-            for (Map.Entry<TopicPartition, OffsetAndMetadata> committed : instance.committed(partitions(Json.body(call))).entrySet()) {
+            for (Map.Entry<TopicPartition, OffsetAndMetadata> committed : instance.committed(partitions(call)).entrySet()) {
                 if (committed.getValue() != null) {
                     offsets.addObject().put("topic", committed.getKey().topic()).put("partition", committed.getKey().partition())
                             .put("offset", committed.getValue().offset()).put("metadata", committed.getValue().metadata());
@@ -84,8 +84,16 @@ final class ConsumersV2 {
         });
     }
 
-    private void on(Routes routes, String method, String path, Use use) {
-        routes.on(method, INSTANCE + path, (call, names) -> use.answer(instances.find(names.getFirst(), names.get(1)), call));
+    private void on(ProxyRoutes routes, String method, String path, Use use, String... parameters) {
+        routes.on(method, INSTANCE + path, handler(use), parameters);
+    }
+
+    private void withBody(ProxyRoutes routes, String method, String path, Use use, String... parameters) {
+        routes.withBody(method, INSTANCE + path, handler(use), parameters);
+    }
+
+    private Routes.Handler handler(Use use) {
+        return (call, names) -> use.answer(instances.find(names.getFirst(), names.get(1)), call);
     }
 
     private interface Step {
@@ -98,13 +106,9 @@ final class ConsumersV2 {
     }
 
     private HttpAnswer create(HttpCall call, String group) throws IOException {
-        ObjectNode asked = Json.body(call);
-        Map<String, String> settings = new HashMap<>();
-        asked.properties().forEach(setting -> settings.put(setting.getKey(), setting.getValue().asText()));
-        String name = instances.create(group, settings);
-        String host = call.headers().getOrDefault("host", "localhost");
+        String name = instances.create(group, ConsumerSettings.of(RequestParser.single(call.body())));
         return Json.answer(200, Format.PLAIN, Json.object().put("instance_id", name)
-                .put("base_uri", "http://" + host + "/consumers/" + encoded(group) + "/instances/" + encoded(name)));
+                .put("base_uri", call.baseUrl() + "/consumers/" + encoded(group) + "/instances/" + encoded(name)));
     }
 
     private static String encoded(String segment) {
@@ -113,19 +117,19 @@ final class ConsumersV2 {
 
     private HttpAnswer records(Instance instance, HttpCall call) {
         String accepted = call.headers().getOrDefault("accept", "*/*");
-        for (Format other : Format.values()) {
-            if (other != instance.format() && accepted.contains(other.type()) && !accepted.contains(instance.format().type())) {
-                throw new ProxyError(ProxyError.OTHER_FORMAT, "this consumer was made with another format; accept " + instance.format().type());
-            }
+        Format format = instance.settings().format();
+        if (EMBEDDED_FORMAT.matcher(accepted).find() && !accepted.contains(format.type())) {
+            throw new ProxyError(ProxyError.OTHER_FORMAT, "this consumer was made with another format; accept " + format.type());
         }
         if (accepted.contains("text/html")) {
-            throw new ProxyError(ProxyError.OTHER_FORMAT, "to read is to go on: send the header Accept: " + instance.format().type());
+            throw new ProxyError(ProxyError.OTHER_FORMAT, "to read is to go on: send the header Accept: " + format.type());
         }
         ArrayNode answer = Json.MAPPER.createArrayNode();
-        long wait = Math.clamp(number(call, "timeout", USUAL_WAIT_MS), 0, LONGEST_WAIT_MS);
-        long most = Math.clamp(number(call, "max_bytes", MOST_BYTES), 1, MOST_BYTES);
-        instance.read(Duration.ofMillis(wait), most, record -> answer.add(described(instance.format(), record)));
-        return Json.answer(200, instance.format().type(), answer);
+        long wait = Math.clamp(number(call, "timeout", instance.settings().defaultWait().toMillis()), 0, LONGEST_WAIT_MS);
+        long asked = number(call, "max_bytes", 0);
+        long most = asked == 0 ? MOST_BYTES : Math.min(asked, MOST_BYTES);
+        instance.read(Duration.ofMillis(wait), most, record -> answer.add(described(format, record)));
+        return Json.answer(200, format.type(), answer);
     }
 
     private static ObjectNode described(Format format, ConsumerRecord<byte[], byte[]> record) {
@@ -142,48 +146,68 @@ final class ConsumersV2 {
             long number = text.isBlank() ? otherwise : Long.parseLong(text);
             return number < 0 ? otherwise : number;
         } catch (NumberFormatException e) {
-            throw new ProxyError(422, name + " must be a whole number, not " + text);
+            throw new ProxyError(ProxyError.INVALID, name + " must be a whole number, not " + text);
         }
     }
 
-    private static void subscribe(Instance instance, ObjectNode asked) {
-        if (asked.hasNonNull("topic_pattern")) {
-            try {
-                instance.subscribe(Pattern.compile(Json.text(asked, "topic_pattern")));
-            } catch (PatternSyntaxException e) {
-                throw new ProxyError(422, "topic_pattern is no regular expression: " + e.getDescription());
+    private static void subscribe(Instance instance, Fields asked) {
+        List<String> topics = asked.texts("topics");
+        if (!asked.has("topic_pattern")) {
+            if (topics.isEmpty()) {
+                throw asked.invalid("topics", "must be a list of names, unless topic_pattern is given");
             }
-            return;
+            instance.subscribe(Set.copyOf(topics));
+        } else if (!topics.isEmpty()) {
+            throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics and topic_pattern exclude each other");
+        } else {
+            try {
+                instance.subscribe(Pattern.compile(asked.text("topic_pattern")));
+            } catch (PatternSyntaxException e) {
+                throw asked.invalid("topic_pattern", "is no regular expression: " + e.getDescription());
+            }
         }
-        List<String> topics = new ArrayList<>();
-        asked.path("topics").forEach(topic -> topics.add(topic.asText()));
-        if (topics.isEmpty()) {
-            throw new ProxyError(422, "give topics, a list of names, or topic_pattern");
-        }
-        instance.subscribe(Set.copyOf(topics));
     }
 
-    private static List<TopicPartition> partitions(JsonNode body) {
-        List<TopicPartition> partitions = new ArrayList<>();
-        body.path("partitions").forEach(one -> partitions.add(partition(one)));
+    private static List<TopicPartition> partitions(HttpCall call) throws IOException {
+        Fields body = Fields.of(call, "partitions");
+        List<TopicPartition> partitions = body.objects("partitions", "topic", "partition").stream().map(ConsumersV2::partition).toList();
         if (partitions.isEmpty()) {
-            throw new ProxyError(422, "partitions must be a list of objects with topic and partition");
+            throw body.invalid("partitions", "must be a list of objects with topic and partition");
         }
         return partitions;
     }
 
-    private static Map<TopicPartition, Long> offsets(JsonNode body) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (String field : List.of("offsets", "partitions")) {
-            body.path(field).forEach(one -> offsets.put(partition(one), Json.number(one, "offset")));
+    private static void commit(Instance instance, Fields body) {
+        if (!body.has("offsets") && !body.has("partitions")) {
+            instance.commit();
+            return;
         }
-        if (offsets.isEmpty()) {
-            throw new ProxyError(422, "offsets must be a list of objects with topic, partition and offset");
+        Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
+        for (Fields one : offsets(body)) {
+            // The client names the last record that it has processed, and Kafka stores the next one to read.
+            next.put(partition(one), new OffsetAndMetadata(one.number("offset", -1, Long.MAX_VALUE - 1) + 1, one.scalar("metadata")));
         }
-        return offsets;
+        instance.commit(next);
     }
 
-    private static TopicPartition partition(JsonNode one) {
-        return new TopicPartition(Json.text(one, "topic"), (int) Json.number(one, "partition"));
+    /** An entry may have metadata, which Kafka's consumer stores with a commit only. */
+    private static void seek(Instance instance, Fields body) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        offsets(body).forEach(one -> offsets.put(partition(one), one.number("offset", 0, Long.MAX_VALUE)));
+        Map<TopicPartition, Long> times = new HashMap<>();
+        body.objects("timestamps", "topic", "partition", "timestamp", "metadata").forEach(one -> times.put(partition(one), one.time("timestamp")));
+        if (offsets.isEmpty() && times.isEmpty()) {
+            throw body.invalid("offsets", "must be a list of objects with topic, partition and offset, unless timestamps is given");
+        }
+        instance.seek(offsets, times);
+    }
+
+    /** The list may be called partitions, too. */
+    private static List<Fields> offsets(Fields body) {
+        return Stream.of("offsets", "partitions").flatMap(name -> body.objects(name, "topic", "partition", "offset", "metadata").stream()).toList();
+    }
+
+    private static TopicPartition partition(Fields one) {
+        return new TopicPartition(one.text("topic"), (int) one.number("partition", 0, Integer.MAX_VALUE));
     }
 }

@@ -1,9 +1,12 @@
 package io.millrace.console.proxy;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.millrace.api.http.HttpCall;
 import io.millrace.console.route.Json;
 import java.io.IOException;
@@ -46,22 +49,26 @@ enum Format {
         return "application/vnd.kafka." + name().toLowerCase(Locale.ROOT) + ".v2+json";
     }
 
-    /** @return null for none */
-    byte[] bytes(JsonNode data, String what) {
-        if (data == null || data.isNull() || data.isMissingNode()) {
+    /** @return the bytes that a payload field stands for; null if it is absent */
+    byte[] bytes(Fields fields, String name) {
+        JsonNode data = fields.node(name);
+        if (!fields.has(name)) {
             return null;
         }
-        return this == JSON ? Json.bytes(data) : decoded(data, what);
-    }
-
-    static byte[] decoded(JsonNode data, String what) {
-        try {
-            return Base64.getDecoder().decode(data.isTextual() ? data.textValue() : "not a text");
-        } catch (IllegalArgumentException e) {
-            throw new ProxyError(422, what + " must be a text in base64, not " + data);
+        if (this == JSON) {
+            return data instanceof BinaryNode copied ? copied.binaryValue() : Json.bytes(data);
         }
+        try {
+            if (data.isTextual()) {
+                return Base64.getDecoder().decode(data.textValue());
+            }
+        } catch (IllegalArgumentException _) {
+            // Refused below, like what is no string.
+        }
+        throw fields.invalid(name, "must be a string in base64");
     }
 
+    /** JSON is passed on as it is stored, and other text as a JSON string. @param where for the error if it is neither */
     JsonNode read(byte[] bytes, String where) {
         if (bytes == null) {
             return NullNode.getInstance();
@@ -69,19 +76,24 @@ enum Format {
         if (this == BINARY) {
             return BinaryNode.valueOf(bytes);
         }
-        try {
-            return Json.MAPPER.readTree(bytes);
-        } catch (IOException noJson) {
-            // Keys are plain texts more often than not.
-            return text(bytes, where);
+        String text = text(bytes, where);
+        String json = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return isJson(json) ? new POJONode(new RawValue(json)) : TextNode.valueOf(text);
+    }
+
+    private static boolean isJson(String text) {
+        try (JsonParser parser = Json.MAPPER.getFactory().createParser(text)) {
+            return parser.nextToken() != null && parser.skipChildren().nextToken() == null;
+        } catch (IOException _) {
+            return false;
         }
     }
 
-    private static JsonNode text(byte[] bytes, String where) {
+    private static String text(byte[] bytes, String where) {
         try {
-            return TextNode.valueOf(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw new ProxyError(42206, where + " is neither JSON nor text; read it with a consumer of format binary, or go past it with /positions");
+            throw new ProxyError(ProxyError.INVALID_PAYLOAD, where + " is neither JSON nor text; read it with a consumer of format binary, or go past it with /positions");
         }
     }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpCall;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
-import io.millrace.console.route.Routes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,6 +15,7 @@ import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 
 /** Consumer groups of version 3, and how far behind they are. */
@@ -32,7 +32,7 @@ final class GroupsV3 {
         this.cluster = cluster;
     }
 
-    void serve(Routes routes) {
+    void serve(ProxyRoutes routes) {
         routes.on("GET", GROUPS, (call, path) -> {
             cluster.check(path.getFirst());
             ObjectNode list = cluster.list("KafkaConsumerGroupList", call, "consumer-groups");
@@ -44,19 +44,18 @@ final class GroupsV3 {
         routes.on("GET", GROUP, (call, path) -> Json.answer(group(call, described(path))));
         routes.on("GET", GROUP + "/lags", (call, path) -> {
             ObjectNode list = cluster.list("KafkaConsumerLagList", call, "consumer-groups", path.get(1), "lags");
-            for (Lag lag : lags(described(path))) {
-                ObjectNode one = cluster.resource("KafkaConsumerLag", call, "consumer-groups", path.get(1), "lags", lag.at().topic(), "partitions",
-                        Integer.toString(lag.at().partition()));
-                list.withArray("data").add(one.put("consumer_group_id", path.get(1)).put("topic_name", lag.at().topic()).put("partition_id", lag.at().partition())
-                        .put("current_offset", lag.current()).put("log_end_offset", lag.end()).put("lag", lag.behind()).put("consumer_id", lag.consumer())
-                        .put("instance_id", lag.instance()).put("client_id", lag.client()));
-            }
+            lags(described(path)).forEach(lag -> list.withArray("data").add(lag(call, path.get(1), lag)));
             return Json.answer(list);
+        });
+        routes.on("GET", "/v3/clusters/*/consumer-groups/*/lags/*/partitions/*", (call, path) -> {
+            TopicPartition partition = new TopicPartition(path.get(2), ProxyRoutes.partition(path.get(3)));
+            return Json.answer(lags(described(path)).stream().filter(lag -> lag.at().equals(partition)).findFirst().map(lag -> lag(call, path.get(1), lag))
+                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has committed nothing for " + partition)));
         });
         routes.on("GET", GROUP + "/lag-summary", (call, path) -> {
             List<Lag> lags = lags(described(path));
             Lag most = lags.stream().max(Comparator.comparingLong(Lag::behind))
-                    .orElseThrow(() -> new ProxyError(404, "group " + path.get(1) + " has committed nothing yet"));
+                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has committed nothing yet"));
             return Json.answer(cluster.resource("KafkaConsumerGroupLagSummary", call, "consumer-groups", path.get(1), "lag-summary")
                     .put("consumer_group_id", path.get(1)).put("max_lag_consumer_id", most.consumer()).put("max_lag_instance_id", most.instance())
                     .put("max_lag_client_id", most.client()).put("max_lag_topic_name", most.at().topic()).put("max_lag_partition_id", most.at().partition())
@@ -74,7 +73,23 @@ final class GroupsV3 {
 
     private ConsumerGroupDescription described(List<String> path) throws InterruptedException {
         cluster.check(path.getFirst());
-        return KafkaClients.got(clients.admin().describeConsumerGroups(List.of(path.get(1))).describedGroups().get(path.get(1)));
+        try {
+            ConsumerGroupDescription group = KafkaClients.got(clients.admin().describeConsumerGroups(List.of(path.get(1))).describedGroups().get(path.get(1)));
+            // Before Kafka 4.0 that stands for a group that does not exist.
+            if (group.groupState() == GroupState.DEAD) {
+                throw new ProxyError(ProxyError.NOT_FOUND, "there is no group " + path.get(1));
+            }
+            return group;
+        } catch (IllegalArgumentException otherKind) {
+            throw new ProxyError(ProxyError.NOT_FOUND, otherKind.getMessage());
+        }
+    }
+
+    private ObjectNode lag(HttpCall call, String group, Lag lag) {
+        return cluster.resource("KafkaConsumerLag", call, "consumer-groups", group, "lags", lag.at().topic(), "partitions", Integer.toString(lag.at().partition()))
+                .put("consumer_group_id", group).put("topic_name", lag.at().topic()).put("partition_id", lag.at().partition())
+                .put("current_offset", lag.current()).put("log_end_offset", lag.end()).put("lag", lag.behind()).put("consumer_id", lag.consumer())
+                .put("instance_id", lag.instance()).put("client_id", lag.client());
     }
 
     private List<Lag> lags(ConsumerGroupDescription group) throws InterruptedException {

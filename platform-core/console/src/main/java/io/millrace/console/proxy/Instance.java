@@ -14,6 +14,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -23,22 +24,23 @@ import org.apache.kafka.common.TopicPartition;
 final class Instance implements ConsumerRebalanceListener, AutoCloseable {
 
     private final Consumer<byte[], byte[]> consumer;
-    private final Format format;
+    private final ConsumerSettings settings;
     private final boolean commits;
     private final Deque<ConsumerRecord<byte[], byte[]>> waiting = new ArrayDeque<>();
     /** Of what was handed out and is not committed. */
     private final Map<TopicPartition, OffsetAndMetadata> reached = new HashMap<>();
+    /** Partitions whose position the client has set, and has neither read from nor committed since. */
+    private final Set<TopicPartition> moved = new HashSet<>();
     private volatile long usedAt = System.nanoTime();
 
-    /** @param commits whether by itself */
-    Instance(Consumer<byte[], byte[]> consumer, Format format, boolean commits) {
+    Instance(Consumer<byte[], byte[]> consumer, ConsumerSettings settings) {
         this.consumer = consumer;
-        this.format = format;
-        this.commits = commits;
+        this.settings = settings;
+        this.commits = settings.autoCommit();
     }
 
-    Format format() {
-        return format;
+    ConsumerSettings settings() {
+        return settings;
     }
 
     interface Taker {
@@ -52,7 +54,7 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
             commitReached();
         }
         if (waiting.isEmpty()) {
-            consumer.poll(wait).forEach(waiting::add);
+            poll(wait);
         }
         Map<TopicPartition, OffsetAndMetadata> handed = new HashMap<>();
         int taken = 0;
@@ -62,8 +64,15 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
             if (taken > 0 && bytes > mostBytes) {
                 break;
             }
-            // One that cannot be told keeps all of them here.
-            taker.take(record);
+            try {
+                taker.take(record);
+            } catch (ProxyError unreadable) {
+                // Those before it are handed out first.
+                if (taken == 0) {
+                    throw unreadable;
+                }
+                break;
+            }
             handed.put(new TopicPartition(record.topic(), record.partition()), new OffsetAndMetadata(record.offset() + 1));
             taken++;
         }
@@ -71,7 +80,16 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
             waiting.remove();
         }
         reached.putAll(handed);
+        moved.removeAll(handed.keySet());
         use();
+    }
+
+    private void poll(Duration wait) {
+        try {
+            consumer.poll(wait).forEach(waiting::add);
+        } catch (IllegalStateException _) {
+            throw new ProxyError(ProxyError.ILLEGAL_STATE, "this consumer has nothing to read; post a subscription or assignments first");
+        }
     }
 
     private void commitReached() {
@@ -81,16 +99,22 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
         }
     }
 
-    /** @param offsets null for all that was handed out */
-    synchronized void commit(Map<TopicPartition, Long> offsets) {
+    /** Commits all that was handed out, and the positions that the client has set. */
+    synchronized void commit() {
         use();
-        if (offsets == null) {
-            commitReached();
-            return;
+        for (TopicPartition partition : moved) {
+            long next = waiting.stream().filter(record -> record.partition() == partition.partition() && record.topic().equals(partition.topic()))
+                    .mapToLong(ConsumerRecord::offset).findFirst().orElseGet(() -> consumer.position(partition));
+            reached.put(partition, new OffsetAndMetadata(next));
         }
-        Map<TopicPartition, OffsetAndMetadata> given = new HashMap<>();
-        offsets.forEach((partition, offset) -> given.put(partition, new OffsetAndMetadata(offset)));
-        consumer.commitSync(given);
+        moved.clear();
+        commitReached();
+    }
+
+    /** @param offsets of the next records to read */
+    synchronized void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        use();
+        consumer.commitSync(offsets);
     }
 
     synchronized Map<TopicPartition, OffsetAndMetadata> committed(Collection<TopicPartition> partitions) {
@@ -99,35 +123,44 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
     }
 
     synchronized void subscribe(Set<String> topics) {
-        renew();
-        consumer.subscribe(topics, this);
+        subscribe(() -> consumer.subscribe(topics, this));
     }
 
     synchronized void subscribe(Pattern topics) {
-        renew();
-        consumer.subscribe(topics, this);
+        subscribe(() -> consumer.subscribe(topics, this));
     }
 
     synchronized void assign(List<TopicPartition> partitions) {
-        if (!consumer.subscription().isEmpty()) {
-            throw new ProxyError(ProxyError.OTHER_SUBSCRIPTION, "this consumer is subscribed to topics; delete its subscription first");
-        }
         use();
-        waiting.clear();
-        consumer.assign(partitions);
+        Set<TopicPartition> given = new HashSet<>(consumer.assignment());
+        given.removeAll(partitions);
+        change(() -> consumer.assign(partitions));
+        // What is waiting of the others stays, because their positions are already behind it.
+        onPartitionsRevoked(given);
     }
 
-    private void renew() {
+    private void subscribe(Runnable subscription) {
         use();
-        if (consumer.subscription().isEmpty() && !consumer.assignment().isEmpty()) {
-            throw new ProxyError(ProxyError.OTHER_SUBSCRIPTION, "this consumer has partitions assigned; delete its subscription first");
+        change(subscription);
+    }
+
+    private static void change(Runnable subscription) {
+        try {
+            subscription.run();
+        } catch (IllegalStateException _) {
+            throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics, a pattern and assigned partitions exclude each other; delete this consumer's subscription first");
         }
     }
 
     synchronized void unsubscribe() {
         use();
+        if (commits) {
+            commitReached();
+        }
         consumer.unsubscribe();
         waiting.clear();
+        reached.clear();
+        moved.clear();
     }
 
     synchronized Set<String> subscription() {
@@ -140,8 +173,24 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
         return consumer.assignment();
     }
 
-    synchronized void seek(Map<TopicPartition, Long> offsets) {
-        forget(offsets.keySet());
+    /** @param times in milliseconds; a partition goes to its first record from then on, or to its end if it has none */
+    synchronized void seek(Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> times) {
+        Set<TopicPartition> partitions = new HashSet<>(offsets.keySet());
+        partitions.addAll(times.keySet());
+        requireAssigned(partitions);
+        Map<TopicPartition, OffsetAndTimestamp> found = times.isEmpty() ? Map.of() : consumer.offsetsForTimes(times);
+        forget(partitions);
+        moveTo(offsets);
+        for (TopicPartition partition : times.keySet()) {
+            if (found.get(partition) == null) {
+                moveTo(consumer.endOffsets(List.of(partition)));
+            } else {
+                consumer.seek(partition, found.get(partition).offset());
+            }
+        }
+    }
+
+    private void moveTo(Map<TopicPartition, Long> offsets) {
         offsets.forEach(consumer::seek);
     }
 
@@ -151,19 +200,27 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
     }
 
     synchronized void seekToEnd(List<TopicPartition> partitions) {
+        requireAssigned(partitions);
+        // The end as it is now: the consumer's own seekToEnd would skip what is written until the next request.
+        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
         forget(partitions);
-        consumer.seekToEnd(partitions);
+        moveTo(ends);
     }
 
-    private void forget(Collection<TopicPartition> partitions) {
+    private void requireAssigned(Collection<TopicPartition> partitions) {
         use();
         for (TopicPartition partition : partitions) {
             if (!consumer.assignment().contains(partition)) {
-                throw new ProxyError(ProxyError.NO_PARTITION, "this consumer does not have " + partition + "; a subscribed one gets its partitions with its first /records");
+                throw new ProxyError(ProxyError.ILLEGAL_STATE, "this consumer does not have " + partition + "; a subscribed one gets its partitions with its first /records");
             }
         }
+    }
+
+    private void forget(Collection<TopicPartition> partitions) {
+        requireAssigned(partitions);
         waiting.removeIf(record -> partitions.contains(new TopicPartition(record.topic(), record.partition())));
         reached.keySet().removeAll(partitions);
+        moved.addAll(partitions);
     }
 
     @Override
@@ -178,6 +235,7 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
         waiting.removeIf(record -> partitions.contains(new TopicPartition(record.topic(), record.partition())));
         reached.keySet().removeAll(partitions);
+        moved.removeAll(partitions);
     }
 
     @Override
@@ -191,10 +249,11 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
 
     /** The client is done, also with its last answer. */
     synchronized void leave() {
-        if (commits) {
-            commitReached();
+        try (consumer) {
+            if (commits) {
+                commitReached();
+            }
         }
-        consumer.close();
     }
 
     /** @return whether it is closed now */

@@ -16,10 +16,6 @@ final class Instances implements AutoCloseable {
     private static final int MOST = 500;
     private static final Duration LONGEST_IDLE = Duration.ofMinutes(5);
     private static final Duration LOOK = Duration.ofSeconds(10);
-    /** Those of clients that may be passed on, by the names that the proxy has for them. */
-    private static final Map<String, String> SETTINGS = Map.of("auto.offset.reset", "auto.offset.reset", "fetch.min.bytes", "fetch.min.bytes",
-            "isolation.level", "isolation.level");
-    private static final Set<String> OWN = Set.of("name", "format", "auto.commit.enable", "consumer.request.timeout.ms");
 
     /** Of every user. */
     private static final Set<Instances> ALL = ConcurrentHashMap.newKeySet();
@@ -36,18 +32,11 @@ final class Instances implements AutoCloseable {
     }
 
     /** @return its name */
-    String create(String group, Map<String, String> asked) {
+    String create(String group, ConsumerSettings asked) {
         Map<String, Object> settings = new HashMap<>(Map.of("group.id", group, "enable.auto.commit", false, "auto.offset.reset", "latest",
                 "isolation.level", "read_committed", "max.poll.interval.ms", (int) LONGEST_IDLE.toMillis()));
-        asked.forEach((name, value) -> {
-            if (SETTINGS.containsKey(name)) {
-                settings.put(SETTINGS.get(name), value);
-            } else if (!OWN.contains(name)) {
-                throw new ProxyError(ProxyError.WRONG_SETTING, "there is no setting " + name + " here");
-            }
-        });
-        Format format = Format.named(asked.getOrDefault("format", "binary"));
-        String name = asked.getOrDefault("name", "").isBlank() ? "rest-consumer-" + UUID.randomUUID() : asked.get("name");
+        settings.putAll(asked.client());
+        String name = asked.name() == null ? "rest-consumer-" + UUID.randomUUID() : asked.name();
         Id id = new Id(group, name);
         if (instances.containsKey(id)) {
             throw new ProxyError(ProxyError.INSTANCE_EXISTS, "there is a consumer " + name + " in group " + group + " already; delete it or choose another name");
@@ -55,7 +44,7 @@ final class Instances implements AutoCloseable {
         if (ALL.stream().mapToInt(one -> one.instances.size()).sum() >= MOST) {
             throw new ProxyError(50301, "this node has " + MOST + " consumers for HTTP clients already; delete those that are not needed, or ask another node");
         }
-        Instance made = new Instance(consumer(name, settings), format, !"false".equalsIgnoreCase(asked.get("auto.commit.enable")));
+        Instance made = new Instance(consumer(name, settings), asked);
         if (instances.putIfAbsent(id, made) != null) {
             made.close();
             throw new ProxyError(ProxyError.INSTANCE_EXISTS, "there is a consumer " + name + " in group " + group + " already");
@@ -82,8 +71,9 @@ final class Instances implements AutoCloseable {
     }
 
     void delete(String group, String name) {
-        find(group, name).leave();
+        Instance instance = find(group, name);
         instances.remove(new Id(group, name));
+        instance.leave();
     }
 
     private synchronized void watch() {

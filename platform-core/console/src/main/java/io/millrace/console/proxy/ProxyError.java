@@ -1,14 +1,24 @@
 package io.millrace.console.proxy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.console.route.Json;
-import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicDeletionDisabledException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -17,14 +27,23 @@ final class ProxyError extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
+    static final int BAD_REQUEST = 400;
+    static final int NOT_FOUND = 404;
+    static final int INVALID = 422;
+    static final int KAFKA_BAD_REQUEST = 40002;
+    static final int UNAUTHENTICATED = 40101;
+    static final int FORBIDDEN = 40301;
     static final int NO_TOPIC = 40401;
     static final int NO_PARTITION = 40402;
     static final int NO_INSTANCE = 40403;
+    static final int NO_TOPIC_V3 = 40403;
     static final int OTHER_FORMAT = 40601;
     static final int INSTANCE_EXISTS = 40902;
-    static final int OTHER_SUBSCRIPTION = 40903;
-    static final int NEEDS_KEY_SCHEMA = 42201;
+    static final int ILLEGAL_STATE = 40903;
     static final int WRONG_SETTING = 42204;
+    static final int INVALID_PAYLOAD = 42206;
+    static final int KAFKA = 50002;
+    static final int KAFKA_RETRIABLE = 50003;
 
     private final int code;
 
@@ -33,28 +52,41 @@ final class ProxyError extends RuntimeException {
         this.code = code;
     }
 
-    /** What a client of Kafka threw. */
+    /** What a client of Kafka threw, with the code that Confluent's proxy has for it. */
     static ProxyError of(Throwable thrown) {
+        return thrown instanceof ProxyError error ? error : new ProxyError(codeOf(thrown), String.valueOf(thrown.getMessage()));
+    }
+
+    private static int codeOf(Throwable thrown) {
         return switch (thrown) {
-            case ProxyError error -> error;
-            case UnknownTopicOrPartitionException _ -> new ProxyError(NO_TOPIC, thrown.getMessage());
-            case TopicExistsException _, InvalidTopicException _ -> new ProxyError(40002, thrown.getMessage());
-            case AuthorizationException _ -> new ProxyError(40301, thrown.getMessage());
-            case RecordTooLargeException _ -> new ProxyError(413, thrown.getMessage());
-            case SerializationException _ -> new ProxyError(422, thrown.getMessage());
+            case UnknownTopicOrPartitionException _ -> NO_TOPIC;
+            case GroupIdNotFoundException _ -> NOT_FOUND;
+            case AuthenticationException _ -> UNAUTHENTICATED;
+            case AuthorizationException _ -> FORBIDDEN;
+            case RecordTooLargeException _ -> 413;
+            case SerializationException _ -> INVALID;
+            // Among them an invalid topic name, replication factor, record or setting.
+            case InvalidConfigurationException _, TopicExistsException _, InvalidPartitionsException _, InvalidReplicaAssignmentException _,
+                    InvalidRequestException _, PolicyViolationException _, TopicDeletionDisabledException _, InvalidTimestampException _,
+                    OffsetMetadataTooLarge _ -> KAFKA_BAD_REQUEST;
             // That is how a producer says it.
-            case TimeoutException _ when String.valueOf(thrown.getMessage()).contains("not present in metadata") -> new ProxyError(NO_TOPIC, thrown.getMessage());
-            case RetriableException _ -> new ProxyError(50003, thrown.getMessage());
-            case ApiException _ -> new ProxyError(50002, thrown.getMessage());
-            default -> new ProxyError(500, String.valueOf(thrown.getMessage()));
+            case TimeoutException _ when String.valueOf(thrown.getMessage()).contains("not present in metadata") -> NO_TOPIC;
+            case RetriableException _ -> KAFKA_RETRIABLE;
+            case KafkaException _ -> KAFKA;
+            default -> 500;
         };
+    }
+
+    /** Version 3 has another code for a topic that is not there. */
+    ProxyError inVersion3() {
+        return code == NO_TOPIC ? new ProxyError(NO_TOPIC_V3, getMessage()) : this;
     }
 
     int code() {
         return code;
     }
 
-    int status() {
+    static int status(int code) {
         int status = code;
         while (status > 999) {
             status /= 10;
@@ -63,6 +95,10 @@ final class ProxyError extends RuntimeException {
     }
 
     HttpAnswer answer(String type) {
-        return Json.answer(status(), type, Json.object().put("error_code", code).put("message", getMessage()));
+        return Json.answer(status(code), type, json());
+    }
+
+    ObjectNode json() {
+        return Json.object().put("error_code", code).put("message", getMessage());
     }
 }

@@ -1,150 +1,140 @@
 package io.millrace.console.proxy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.http.DuplexBody;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.HttpError;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
-import io.millrace.console.route.Routes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.header.internals.RecordHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** {@code POST /v3/clusters/ID/topics/NAME/records}: one record, or many one after the other; as many answers, in the same order, once the request has ended. */
+/**
+ * {@code POST /v3/clusters/ID/topics/NAME/records}: one record or many in a row, and a delivery report for each, in
+ * the same order. A chunked request is answered while it lasts.
+ */
 final class RecordsV3 {
 
+    private static final Logger LOG = LoggerFactory.getLogger(RecordsV3.class);
+
     private final KafkaClients clients;
+    private final ClusterV3 cluster;
+    private final BatchLimits limits;
 
-    RecordsV3(KafkaClients clients) {
+    private interface Reports {
+        void add(CompletableFuture<ObjectNode> report) throws IOException, InterruptedException;
+    }
+
+    RecordsV3(KafkaClients clients, ClusterV3 cluster, BatchLimits limits) {
         this.clients = clients;
+        this.cluster = cluster;
+        this.limits = limits;
     }
 
-    /** A key or value as it was sent. */
-    private record Data(String type, byte[] bytes) {
+    void serve(ProxyRoutes routes) {
+        routes.withBody("POST", "/v3/clusters/*/topics/*/records", (call, path) -> {
+            cluster.check(path.getFirst());
+            boolean isChunked = call.headers().containsKey("transfer-encoding");
+            return isChunked && call.body() instanceof DuplexBody duplex ? stream(call, duplex, path.get(1))
+                    : collect(call, path.get(1));
+        });
+    }
 
-        static final Data NONE = new Data("", null);
-
-        static Data of(JsonNode given, String what) {
-            JsonNode data = given.path("data");
-            if (data.isMissingNode() || data.isNull()) {
-                return NONE;
-            }
-            String type = given.path("type").asText("JSON").toUpperCase(Locale.ROOT);
-            return new Data(type, switch (type) {
-                case "JSON" -> Json.bytes(data);
-                case "BINARY" -> Format.decoded(data, what);
-                case "STRING" -> {
-                    if (!data.isTextual()) {
-                        throw new ProxyError(422, what + " of type STRING must be a text, not " + data);
-                    }
-                    yield data.textValue().getBytes(StandardCharsets.UTF_8);
-                }
-                default -> throw new ProxyError(422, "type of " + what + " must be BINARY, JSON or STRING, not " + type + "; there are no schemas");
+    private HttpAnswer stream(HttpCall call, DuplexBody duplex, String topic) throws InterruptedException {
+        try (ReportStream reports = new ReportStream(duplex)) {
+            boolean isComplete = produce(call.body(), topic, report -> {
+                reports.add(report);
+                duplex.restartLimit();
             });
-        }
-
-        void write(ObjectNode answer, String field) {
-            if (bytes != null) {
-                answer.putObject(field).put("type", type).put("size", bytes.length);
+            if (reports.isEmpty()) {
+                throw noRecord();
             }
+            if (!isComplete) {
+                // A connection that is closed with unread input is reset, which can cost the client its reports.
+                call.body().transferTo(OutputStream.nullOutputStream());
+            }
+        } catch (IOException | HttpError e) {
+            LOG.debug("a stream of records for topic {} ended early: {}", topic, e.getMessage());
         }
+        return HttpAnswer.empty(200);
     }
 
-    private record Sent(Data key, Data value, Future<RecordMetadata> result, ProxyError refused) {}
-
-    void serve(Routes routes) {
-        routes.on("POST", "/v3/clusters/*/topics/*/records", (call, path) -> produce(call, path.get(1)));
+    private HttpAnswer collect(HttpCall call, String topic) throws IOException, InterruptedException {
+        List<CompletableFuture<ObjectNode>> reports = new ArrayList<>();
+        produce(call.body(), topic, reports::add);
+        if (reports.isEmpty()) {
+            throw noRecord();
+        }
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        reports.forEach(report -> lines.writeBytes(ReportStream.line(report.join())));
+        int status = reports.size() == 1 ? ProxyError.status(reports.getFirst().join().path("error_code").asInt()) : 200;
+        return new HttpAnswer(status, Map.of("Content-Type", "application/json"), lines.toByteArray());
     }
 
-    private HttpAnswer produce(HttpCall call, String topic) throws IOException, InterruptedException {
-        Producer<byte[], byte[]> producer = clients.producer();
-        List<Sent> sent = new ArrayList<>();
-        try (MappingIterator<JsonNode> records = Json.MAPPER.readerFor(JsonNode.class).readValues(call.body())) {
-            while (records.hasNextValue()) {
-                sent.add(send(producer, topic, records.nextValue()));
+    private static ProxyError noRecord() {
+        return new ProxyError(ProxyError.INVALID_PAYLOAD, "the request has no record in it");
+    }
+
+    /** @return whether the body was read to its end; if not, the last report says why */
+    private boolean produce(InputStream body, String topic, Reports reports) throws IOException, InterruptedException {
+        TopicWriter writer = new TopicWriter(clients, limits, topic);
+        ProxyError fatal;
+        try (RequestParser records = new RequestParser(body, RecordV3.PAYLOADS)) {
+            String clusterId = cluster.id();
+            while (records.advance()) {
+                reports.add(send(records, writer, clusterId, topic));
             }
+            return true;
         } catch (JsonProcessingException e) {
-            sent.add(new Sent(null, null, null, new ProxyError(400, "record " + sent.size() + " is no JSON: " + e.getOriginalMessage())));
+            fatal = new ProxyError(ProxyError.BAD_REQUEST, "this record is no JSON: " + e.getOriginalMessage());
+        } catch (HttpError e) {
+            fatal = new ProxyError(e.status(), e.getMessage());
         }
-        if (sent.isEmpty()) {
-            throw new ProxyError(422, "the request has no record in it");
-        }
-        ByteArrayOutputStream answers = new ByteArrayOutputStream();
-        int status = 200;
-        for (Sent one : sent) {
-            ObjectNode answer = answer(topic, one);
-            answers.writeBytes(Json.bytes(answer));
-            answers.write('\n');
-            status = sent.size() == 1 ? status(answer.path("error_code").asInt()) : status;
-        }
-        return new HttpAnswer(status, Map.of("Content-Type", "application/json"), answers.toByteArray());
+        reports.add(CompletableFuture.completedFuture(failure(new ProxyError(fatal.code(),
+                fatal.getMessage() + "; neither this record nor any after it is written"))));
+        return false;
     }
 
-    private static int status(int code) {
-        return new ProxyError(code, "").status();
-    }
-
-    private static Sent send(Producer<byte[], byte[]> producer, String topic, JsonNode given) {
+    private static CompletableFuture<ObjectNode> send(RequestParser records, TopicWriter writer, String clusterId,
+            String topic) throws IOException, InterruptedException {
         try {
-            if (!given.isObject()) {
-                throw new ProxyError(422, "a record must be a JSON object");
-            }
-            Data key = Data.of(given.path("key"), "key");
-            Data value = Data.of(given.path("value"), "value");
-            Integer partition = given.hasNonNull("partition_id") ? Integer.valueOf((int) Json.number(given, "partition_id")) : null;
-            ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, partition, time(given.path("timestamp")), key.bytes(), value.bytes());
-            for (JsonNode header : given.path("headers")) {
-                JsonNode content = header.path("value");
-                record.headers().add(new RecordHeader(Json.text(header, "name"), content.isNull() || content.isMissingNode() ? null
-                        : Format.decoded(content, "value of a header")));
-            }
-            return new Sent(key, value, producer.send(record), null);
+            RecordV3 given = RecordV3.of(topic, records.current());
+            // Not the record itself, whose bytes would be kept for as long as its report.
+            String keyType = given.keyType();
+            String valueType = given.valueType();
+            return writer.send(given.record()).handle((written, thrown) -> thrown != null ? failure(thrown)
+                    : success(clusterId, written, keyType, valueType));
         } catch (ProxyError refused) {
-            return new Sent(null, null, null, refused);
-        } catch (KafkaException | IllegalArgumentException refused) {
-            return new Sent(null, null, null, refused instanceof KafkaException ? ProxyError.of(refused) : new ProxyError(ProxyError.NO_PARTITION, refused.getMessage()));
+            return CompletableFuture.completedFuture(failure(refused));
         }
     }
 
-    private static Long time(JsonNode given) {
-        try {
-            return given.isNull() || given.isMissingNode() ? null : given.isNumber() ? Long.valueOf(given.longValue()) : Long.valueOf(Instant.parse(given.asText()).toEpochMilli());
-        } catch (DateTimeParseException e) {
-            throw new ProxyError(422, "timestamp must be like 2026-02-05T19:14:42Z, not " + given);
+    private static ObjectNode success(String clusterId, RecordMetadata written, String keyType, String valueType) {
+        ObjectNode report = Json.object().put("error_code", 200).put("cluster_id", clusterId)
+                .put("topic_name", written.topic()).put("partition_id", written.partition())
+                .put("offset", written.offset()).put("timestamp", Instant.ofEpochMilli(written.timestamp()).toString());
+        if (keyType != null) {
+            report.putObject("key").put("type", keyType).put("size", Math.max(0, written.serializedKeySize()));
         }
+        if (valueType != null) {
+            report.putObject("value").put("type", valueType).put("size", Math.max(0, written.serializedValueSize()));
+        }
+        return report;
     }
 
-    private ObjectNode answer(String topic, Sent sent) throws InterruptedException {
-        ProxyError refused = sent.refused();
-        if (refused == null) {
-            try {
-                RecordMetadata at = sent.result().get();
-                ObjectNode answer = Json.object().put("error_code", 200).put("cluster_id", clients.broker().clusterId()).put("topic_name", topic)
-                        .put("partition_id", at.partition()).put("offset", at.offset()).put("timestamp", Instant.ofEpochMilli(at.timestamp()).toString());
-                sent.key().write(answer, "key");
-                sent.value().write(answer, "value");
-                return answer;
-            } catch (ExecutionException e) {
-                refused = ProxyError.of(e.getCause());
-            }
-        }
-        // Version 3 has this code for a topic that is not there.
-        return Json.object().put("error_code", refused.code() == ProxyError.NO_TOPIC ? 40403 : refused.code()).put("message", refused.getMessage());
+    private static ObjectNode failure(Throwable thrown) {
+        return ProxyError.of(thrown).inVersion3().json();
     }
 }

@@ -3,30 +3,19 @@ package io.millrace.console.proxy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.api.http.HttpAnswer;
-import io.millrace.api.http.HttpCall;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
-import io.millrace.console.route.Routes;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.Map;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.RetriableException;
 
-/** Topics of version 2, and records to them. */
+/** Topics and brokers of version 2. */
 final class TopicsV2 {
 
     private static final String PARTITION = "/topics/*/partitions/*";
@@ -37,23 +26,20 @@ final class TopicsV2 {
         this.clients = clients;
     }
 
-    void serve(Routes routes) {
-        routes.on("GET", "/topics", (_, _) -> {
+    void serve(ProxyRoutes routes) {
+        routes.on("GET", "/topics", (call, _) -> {
             ArrayNode names = Json.MAPPER.createArrayNode();
-            new TreeSet<>(KafkaClients.got(clients.admin().listTopics().names())).forEach(names::add);
+            TopicNames.listed(clients, call).forEach(names::add);
             return Json.answer(200, Format.PLAIN, names);
-        });
+        }, TopicNames.INTERNAL);
         routes.on("GET", "/topics/*", (_, path) -> Json.answer(200, Format.PLAIN, topic(path.getFirst())));
-        routes.on("POST", "/topics/*", (call, path) -> produce(call, path.getFirst(), null));
         routes.on("GET", "/topics/*/partitions", (_, path) -> Json.answer(200, Format.PLAIN, partitions(described(path.getFirst()))));
-        routes.on("GET", PARTITION, (_, path) -> {
-            JsonNode found = partitions(described(path.getFirst())).get(partition(path.get(1)));
-            if (found == null) {
-                throw new ProxyError(ProxyError.NO_PARTITION, "topic " + path.getFirst() + " has no partition " + path.get(1));
-            }
-            return Json.answer(200, Format.PLAIN, found);
+        routes.on("GET", PARTITION, (_, path) -> Json.answer(200, Format.PLAIN, partition(path.getFirst(), path.get(1))));
+        routes.on("GET", PARTITION + "/offsets", (_, path) -> {
+            TopicPartition partition = new TopicPartition(path.getFirst(), partition(path.getFirst(), path.get(1)).path("partition").asInt());
+            return Json.answer(200, Format.PLAIN, Json.object().put("beginning_offset", offset(partition, OffsetSpec.earliest()))
+                    .put("end_offset", offset(partition, OffsetSpec.latest())));
         });
-        routes.on("POST", PARTITION, (call, path) -> produce(call, path.getFirst(), partition(path.get(1))));
         routes.on("GET", "/brokers", (_, _) -> {
             ObjectNode answer = Json.object();
             KafkaClients.got(clients.admin().describeCluster().nodes()).stream().map(Node::id).sorted().forEach(answer.withArray("brokers")::add);
@@ -61,12 +47,16 @@ final class TopicsV2 {
         });
     }
 
-    private static int partition(String text) {
-        try {
-            return Integer.parseUnsignedInt(text);
-        } catch (NumberFormatException e) {
-            throw new ProxyError(ProxyError.NO_PARTITION, "'" + text + "' is not the number of a partition");
+    private JsonNode partition(String topic, String number) throws InterruptedException {
+        JsonNode found = partitions(described(topic)).get(ProxyRoutes.partition(number));
+        if (found == null) {
+            throw new ProxyError(ProxyError.NO_PARTITION, "topic " + topic + " has no partition " + number);
         }
+        return found;
+    }
+
+    private long offset(TopicPartition partition, OffsetSpec which) throws InterruptedException {
+        return KafkaClients.got(clients.admin().listOffsets(Map.of(partition, which)).partitionResult(partition)).offset();
     }
 
     private TopicDescription described(String topic) throws InterruptedException {
@@ -95,45 +85,5 @@ final class TopicsV2 {
             }
         }
         return partitions;
-    }
-
-    private HttpAnswer produce(HttpCall call, String topic, Integer only) throws IOException, InterruptedException {
-        Format format = Format.of(call);
-        JsonNode records = Json.body(call).path("records");
-        if (!records.isArray() || records.isEmpty()) {
-            throw new ProxyError(422, "records must be a list with at least one record in it");
-        }
-        // All are looked at before the first is sent.
-        List<ProducerRecord<byte[], byte[]>> sound = new ArrayList<>();
-        for (JsonNode record : records) {
-            Integer partition = only != null ? only : record.hasNonNull("partition") ? Integer.valueOf((int) Json.number(record, "partition")) : null;
-            sound.add(new ProducerRecord<>(topic, partition, format.bytes(record.get("key"), "key"), format.bytes(record.get("value"), "value")));
-        }
-        Producer<byte[], byte[]> producer = clients.producer();
-        List<Future<RecordMetadata>> sent = sound.stream().map(record -> send(producer, record)).toList();
-        ObjectNode answer = Json.object().putNull("key_schema_id").putNull("value_schema_id");
-        ArrayNode offsets = answer.putArray("offsets");
-        for (Future<RecordMetadata> one : sent) {
-            ObjectNode result = offsets.addObject();
-            try {
-                RecordMetadata at = one.get();
-                result.put("partition", at.partition()).put("offset", at.offset()).putNull("error_code").putNull("error");
-            } catch (ExecutionException e) {
-                ProxyError refused = ProxyError.of(e.getCause());
-                if (refused.code() == ProxyError.NO_TOPIC) {
-                    throw refused;
-                }
-                result.putNull("partition").putNull("offset").put("error_code", e.getCause() instanceof RetriableException ? 2 : 1).put("error", refused.getMessage());
-            }
-        }
-        return Json.answer(200, Format.PLAIN, answer);
-    }
-
-    private static Future<RecordMetadata> send(Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> record) {
-        try {
-            return producer.send(record);
-        } catch (KafkaException | IllegalArgumentException refused) {
-            return CompletableFuture.failedFuture(refused);
-        }
     }
 }

@@ -1,30 +1,35 @@
 package io.millrace.console.proxy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.console.client.KafkaClients;
 import io.millrace.console.route.Json;
-import io.millrace.console.route.Routes;
 import java.io.IOException;
-import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Clusters and topics of version 3. */
 final class TopicsV3 {
 
     private static final String CLUSTER = "/v3/clusters/*";
     private static final String TOPIC = CLUSTER + "/topics/*";
+    /** Confluent spells it in two ways: for the list, and for one topic. */
+    private static final String LIST_OPERATIONS = "includeAuthorizedOperations";
+    private static final String OPERATIONS = "include_authorized_operations";
 
     private final KafkaClients clients;
     private final ClusterV3 cluster;
@@ -34,9 +39,10 @@ final class TopicsV3 {
         this.cluster = cluster;
     }
 
-    void serve(Routes routes) {
+    void serve(ProxyRoutes routes) {
         routes.on("GET", "/v3/clusters", (call, _) -> {
             ObjectNode list = cluster.list("KafkaClusterList", call);
+            list.withObjectProperty("metadata").put("self", call.baseUrl() + "/v3/clusters");
             list.withArray("data").add(cluster(call));
             return Json.answer(list);
         });
@@ -47,55 +53,93 @@ final class TopicsV3 {
         routes.on("GET", CLUSTER + "/topics", (call, path) -> {
             cluster.check(path.getFirst());
             ObjectNode list = cluster.list("KafkaTopicList", call, "topics");
-            Collection<String> names = KafkaClients.got(clients.admin().listTopics(new ListTopicsOptions().listInternal(true)).names());
-            KafkaClients.got(clients.admin().describeTopics(names).allTopicNames()).values().stream().sorted((a, b) -> a.name().compareTo(b.name()))
-                    .forEach(topic -> list.withArray("data").add(topic(call, topic)));
+            Map<String, KafkaFuture<TopicDescription>> topics = new TreeMap<>(clients.admin().describeTopics(TopicNames.listed(clients, call), options(call)).topicNameValues());
+            for (KafkaFuture<TopicDescription> topic : topics.values()) {
+                try {
+                    list.withArray("data").add(topic(call, KafkaClients.got(topic)));
+                } catch (UnknownTopicOrPartitionException _) {
+                    // Deleted since it was listed.
+                }
+            }
             return Json.answer(list);
-        });
-        routes.on("POST", CLUSTER + "/topics", (call, path) -> create(call, path.getFirst()));
-        routes.on("GET", TOPIC, (call, path) -> Json.answer(topic(call, found(path))));
-        routes.on("DELETE", TOPIC, (_, path) -> {
-            cluster.check(path.getFirst());
-            KafkaClients.got(clients.admin().deleteTopics(List.of(path.get(1))).all());
-            return HttpAnswer.empty(204);
-        });
+        }, TopicNames.INTERNAL, LIST_OPERATIONS, OPERATIONS);
+        routes.withBody("POST", CLUSTER + "/topics", (call, path) -> create(call, path.getFirst()));
+        routes.on("GET", TOPIC, (call, path) -> Json.answer(topic(call, found(call, path))), LIST_OPERATIONS, OPERATIONS);
+        routes.on("DELETE", TOPIC, (_, path) -> delete(path.getFirst(), path.get(1)));
         routes.on("GET", TOPIC + "/partitions", (call, path) -> {
             ObjectNode list = cluster.list("KafkaPartitionList", call, "topics", path.get(1), "partitions");
-            found(path).partitions().forEach(partition -> list.withArray("data").add(partition(call, path.get(1), partition)));
+            found(call, path).partitions().forEach(partition -> list.withArray("data").add(partition(call, path.get(1), partition)));
             return Json.answer(list);
         });
-        routes.on("GET", TOPIC + "/configs", (call, path) -> configs(call, path.getFirst(), path.get(1)));
+        routes.on("GET", "/v3/clusters/*/topics/*/partitions/*", (call, path) -> {
+            int number = ProxyRoutes.partition(path.get(2));
+            return Json.answer(found(call, path).partitions().stream().filter(partition -> partition.partition() == number).findFirst()
+                    .map(partition -> partition(call, path.get(1), partition))
+                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "topic " + path.get(1) + " has no partition " + number)));
+        });
+        routes.on("GET", TOPIC + "/configs", (call, path) -> {
+            ObjectNode list = cluster.list("KafkaTopicConfigList", call, "topics", path.get(1), "configs");
+            configs(path).entries().stream().sorted(Comparator.comparing(ConfigEntry::name)).forEach(entry -> list.withArray("data").add(config(call, path.get(1), entry)));
+            return Json.answer(list);
+        });
+        routes.on("GET", "/v3/clusters/*/topics/*/configs/*", (call, path) -> {
+            ConfigEntry entry = configs(path).get(path.get(2));
+            if (entry == null) {
+                throw new ProxyError(ProxyError.NOT_FOUND, "topic " + path.get(1) + " has no setting " + path.get(2));
+            }
+            return Json.answer(config(call, path.get(1), entry));
+        });
     }
 
-    private HttpAnswer configs(HttpCall call, String id, String topic) throws InterruptedException {
-        cluster.check(id);
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        ObjectNode list = cluster.list("KafkaTopicConfigList", call, "topics", topic, "configs");
-        for (ConfigEntry entry : KafkaClients.got(clients.admin().describeConfigs(List.of(resource)).all()).get(resource).entries()) {
-            list.withArray("data").add(cluster.resource("KafkaTopicConfig", call, "topics", topic, "configs", entry.name()).put("topic_name", topic)
-                    .put("name", entry.name()).put("value", entry.value()).put("is_default", entry.isDefault()).put("is_read_only", entry.isReadOnly())
-                    .put("is_sensitive", entry.isSensitive()).put("source", entry.source().name()));
-        }
-        return Json.answer(list);
+    private Config configs(List<String> path) throws InterruptedException {
+        cluster.check(path.getFirst());
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, path.get(1));
+        return KafkaClients.got(clients.admin().describeConfigs(List.of(resource)).values().get(resource));
+    }
+
+    private ObjectNode config(HttpCall call, String topic, ConfigEntry entry) {
+        return cluster.resource("KafkaTopicConfig", call, "topics", topic, "configs", entry.name()).put("topic_name", topic)
+                .put("name", entry.name()).put("value", entry.value()).put("is_default", entry.isDefault()).put("is_read_only", entry.isReadOnly())
+                .put("is_sensitive", entry.isSensitive()).put("source", entry.source().name());
     }
 
     private HttpAnswer create(HttpCall call, String id) throws IOException, InterruptedException {
         cluster.check(id);
-        ObjectNode asked = Json.body(call);
-        String name = Json.text(asked, "topic_name");
-        Map<String, String> configs = new HashMap<>();
-        for (JsonNode config : asked.path("configs")) {
-            configs.put(Json.text(config, "name"), config.path("value").isNull() ? null : config.path("value").asText());
+        NewTopicV3 asked = NewTopicV3.of(RequestParser.single(call.body()));
+        String name = asked.topic().name();
+        CreateTopicsResult result = clients.admin().createTopics(List.of(asked.topic()), new CreateTopicsOptions().validateOnly(asked.validateOnly()));
+        KafkaClients.got(result.all());
+        ObjectNode topic;
+        try {
+            topic = topic(call, name, false, KafkaClients.got(result.replicationFactor(name)), KafkaClients.got(result.numPartitions(name)));
+        } catch (ApiException _) {
+            // The cluster tells these only to a user who may read the topic's settings.
+            topic = topic(call, name, false, Math.max(0, asked.topic().replicationFactor()), Math.max(0, asked.topic().numPartitions()));
         }
-        Optional<Integer> partitions = asked.hasNonNull("partitions_count") ? Optional.of((int) Json.number(asked, "partitions_count")) : Optional.empty();
-        Optional<Short> replicas = asked.hasNonNull("replication_factor") ? Optional.of((short) Json.number(asked, "replication_factor")) : Optional.empty();
-        KafkaClients.got(clients.admin().createTopics(List.of(new NewTopic(name, partitions, replicas).configs(configs))).all());
-        return Json.answer(201, "application/json", topic(call, found(List.of(id, name))));
+        return new HttpAnswer(asked.validateOnly() ? 200 : 201, Map.of("Content-Type", "application/json", "Location", cluster.url(call, "topics", name)), Json.bytes(topic));
     }
 
-    private TopicDescription found(List<String> path) throws InterruptedException {
+    private HttpAnswer delete(String id, String topic) throws InterruptedException {
+        cluster.check(id);
+        // The built-in broker refuses by itself.
+        if (clients.broker().isForeign() && clients.platformTopics().contains(topic)) {
+            throw new ProxyError(ProxyError.KAFKA_BAD_REQUEST, "topic " + topic + " is internal and cannot be deleted: it holds the state of this node's group");
+        }
+        KafkaClients.got(clients.admin().deleteTopics(List.of(topic)).all());
+        return HttpAnswer.empty(204);
+    }
+
+    private static DescribeTopicsOptions options(HttpCall call) {
+        return new DescribeTopicsOptions().includeAuthorizedOperations(wantsOperations(call));
+    }
+
+    private static boolean wantsOperations(HttpCall call) {
+        return ProxyRoutes.flag(call, OPERATIONS) || ProxyRoutes.flag(call, LIST_OPERATIONS);
+    }
+
+    private TopicDescription found(HttpCall call, List<String> path) throws InterruptedException {
         cluster.check(path.getFirst());
-        return KafkaClients.got(clients.admin().describeTopics(List.of(path.get(1))).topicNameValues().get(path.get(1)));
+        return KafkaClients.got(clients.admin().describeTopics(List.of(path.get(1)), options(call)).topicNameValues().get(path.get(1)));
     }
 
     private ObjectNode cluster(HttpCall call) {
@@ -106,10 +150,19 @@ final class TopicsV3 {
     }
 
     private ObjectNode topic(HttpCall call, TopicDescription topic) {
-        ObjectNode json = cluster.resource("KafkaTopic", call, "topics", topic.name()).put("topic_name", topic.name()).put("is_internal", topic.isInternal())
-                .put("replication_factor", topic.partitions().getFirst().replicas().size()).put("partitions_count", topic.partitions().size());
-        json.putObject("partitions").put("related", cluster.url(call, "topics", topic.name(), "partitions"));
-        json.putObject("configs").put("related", cluster.url(call, "topics", topic.name(), "configs"));
+        ObjectNode json = topic(call, topic.name(), topic.isInternal(), topic.partitions().getFirst().replicas().size(), topic.partitions().size());
+        if (wantsOperations(call) && topic.authorizedOperations() != null) {
+            topic.authorizedOperations().stream().sorted().forEach(operation -> json.withArray("authorized_operations").add(operation.name()));
+        }
+        return json;
+    }
+
+    private ObjectNode topic(HttpCall call, String name, boolean isInternal, int replicas, int partitions) {
+        ObjectNode json = cluster.resource("KafkaTopic", call, "topics", name).put("topic_name", name)
+                .put("is_internal", isInternal || clients.platformTopics().contains(name)).put("replication_factor", replicas).put("partitions_count", partitions);
+        json.putObject("partitions").put("related", cluster.url(call, "topics", name, "partitions"));
+        json.putObject("configs").put("related", cluster.url(call, "topics", name, "configs"));
+        json.putArray("authorized_operations");
         return json;
     }
 

@@ -1,0 +1,68 @@
+package io.millrace.console.proxy;
+
+import io.millrace.console.client.KafkaClients;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+
+/**
+ * The {@code max.message.bytes} of topics, cached briefly. They only decide which records are sent alone; what is too
+ * large is for the broker to say. Thread-safe.
+ */
+final class BatchLimits implements AutoCloseable {
+
+    /** Kafka's default, assumed where the cluster does not tell. */
+    private static final int DEFAULT = 1_048_588;
+    private static final int ANSWER_MILLIS = 5_000;
+    private static final long KNOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNKNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private record Limit(int bytes, long expiresAt) {
+
+        boolean isExpired() {
+            return System.nanoTime() - expiresAt > 0;
+        }
+    }
+
+    /** The platform's, because a user who may write need not be allowed to read settings. */
+    private final KafkaClients clients;
+    private final Map<String, Limit> limits = new ConcurrentHashMap<>();
+
+    BatchLimits(KafkaClients callers) {
+        this.clients = new KafkaClients(callers::broker, "Platform:console");
+    }
+
+    int of(String topic) throws InterruptedException {
+        Limit limit = limits.get(topic);
+        if (limit == null || limit.isExpired()) {
+            limits.values().removeIf(Limit::isExpired);
+            limit = describe(topic);
+            limits.put(topic, limit);
+        }
+        return limit.bytes();
+    }
+
+    private Limit describe(String topic) throws InterruptedException {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        try {
+            ConfigEntry entry = KafkaClients.got(clients.admin()
+                    .describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(ANSWER_MILLIS))
+                    .values().get(resource)).get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
+            return new Limit(entry == null ? DEFAULT : Integer.parseInt(entry.value()),
+                    System.nanoTime() + KNOWN_NANOS);
+        } catch (KafkaException | NumberFormatException _) {
+            return new Limit(DEFAULT, System.nanoTime() + UNKNOWN_NANOS);
+        }
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+    }
+}

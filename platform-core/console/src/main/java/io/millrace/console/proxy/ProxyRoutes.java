@@ -1,0 +1,62 @@
+package io.millrace.console.proxy;
+
+import io.millrace.api.http.HttpAnswer;
+import io.millrace.api.http.HttpCall;
+import io.millrace.console.route.Routes;
+import io.millrace.console.route.Routes.Handler;
+import java.util.List;
+
+/** The proxy's routes. Each refuses the query parameters that it does not declare, and a body that it does not read. */
+final class ProxyRoutes {
+
+    private final Routes routes = new Routes();
+
+    /** A route without a body. */
+    void on(String method, String path, Handler handler, String... parameters) {
+        withBody(method, path, (call, variables) -> {
+            Fields.of(call);
+            return handler.answer(call, variables);
+        }, parameters);
+    }
+
+    /** A route whose handler reads the body, through {@link Fields}. */
+    void withBody(String method, String path, Handler handler, String... parameters) {
+        routes.on(method, path, (call, variables) -> {
+            checkParameters(call, List.of(parameters));
+            return handler.answer(call, variables);
+        });
+    }
+
+    HttpAnswer answer(HttpCall call) throws Exception {
+        return routes.answer(call);
+    }
+
+    private static void checkParameters(HttpCall call, List<String> known) {
+        call.query().forEach((name, values) -> {
+            if (!known.contains(name)) {
+                throw new ProxyError(ProxyError.BAD_REQUEST, "Unrecognized query parameter " + Fields.quoted(name)
+                        + "; this request takes " + (known.isEmpty() ? "none" : String.join(", ", known)));
+            }
+            if (values.size() > 1) {
+                throw new ProxyError(ProxyError.BAD_REQUEST, "the query parameter " + name + " occurs twice");
+            }
+        });
+    }
+
+    /** A query parameter that is false if it is absent. */
+    static boolean flag(HttpCall call, String name) {
+        String text = call.parameter(name).orElse("false");
+        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+            throw new ProxyError(ProxyError.BAD_REQUEST, name + " must be true or false, not " + Fields.quoted(text));
+        }
+        return Boolean.parseBoolean(text);
+    }
+
+    /** A path segment that names a partition. */
+    static int partition(String segment) {
+        if (!segment.matches("0*\\d{1,9}")) {
+            throw new ProxyError(ProxyError.NO_PARTITION, Fields.quoted(segment) + " is not the number of a partition");
+        }
+        return Integer.parseInt(segment);
+    }
+}

@@ -1,0 +1,72 @@
+package io.millrace.console.proxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Set;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/**
+ * A record as version 3 sends it. Pure.
+ *
+ * @param keyType null if the request has no key, and likewise {@code valueType}
+ */
+record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String valueType) {
+
+    static final Set<String> PAYLOADS = Set.of("data");
+
+    private static final String[] SCHEMA_FIELDS =
+            {"subject", "subject_name_strategy", "schema_id", "schema_version", "schema"};
+
+    private record Part(String type, byte[] bytes) { }
+
+    /** @throws ProxyError naming what is wrong with it */
+    static RecordV3 of(String topic, JsonNode json) {
+        Fields fields = new Fields(json, "", ProxyError.BAD_REQUEST, "partition_id", "headers", "key", "value",
+                "timestamp");
+        Part key = part(fields, "key");
+        Part value = part(fields, "value");
+        Integer partition = fields.integer("partition_id", Integer.MIN_VALUE);
+        if (partition != null && partition < 0) {
+            throw new ProxyError(ProxyError.NO_PARTITION, "partition_id " + partition + " is negative");
+        }
+        Long timestamp = fields.has("timestamp") ? Long.valueOf(fields.time("timestamp")) : null;
+        ProducerRecord<byte[], byte[]> record =
+                new ProducerRecord<>(topic, partition, timestamp, key.bytes(), value.bytes());
+        for (Fields header : fields.objects("headers", "name", "value")) {
+            record.headers().add(header.text("name"), Format.BINARY.bytes(header, "value"));
+        }
+        return new RecordV3(record, key.type(), value.type());
+    }
+
+    private static Part part(Fields record, String name) {
+        if (!record.has(name)) {
+            return new Part(null, null);
+        }
+        Fields part = record.object(name, "type", "data", "subject", "subject_name_strategy", "schema_id",
+                "schema_version", "schema");
+        part.refuseSchemas(SCHEMA_FIELDS);
+        if (part.node("data").isMissingNode()) {
+            throw part.invalid("data", "is missing; for a " + name + " that is null, send \"data\": null");
+        }
+        String type = part.has("type") ? part.text("type").toUpperCase(Locale.ROOT) : "JSON";
+        return new Part(type, switch (type) {
+            case "JSON" -> Format.JSON.bytes(part, "data");
+            case "BINARY" -> Format.BINARY.bytes(part, "data");
+            case "STRING" -> string(part);
+            default -> throw part.invalid("type", "must be BINARY, JSON or STRING, not " + Fields.quoted(type)
+                    + "; there is no schema registry");
+        });
+    }
+
+    private static byte[] string(Fields part) {
+        if (!part.has("data")) {
+            return null;
+        }
+        String text = part.node("data").textValue();
+        if (text == null || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw part.invalid("data", "of type STRING must be a string of valid Unicode");
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

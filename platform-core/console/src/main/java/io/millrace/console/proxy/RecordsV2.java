@@ -1,0 +1,98 @@
+package io.millrace.console.proxy;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.http.HttpAnswer;
+import io.millrace.api.http.HttpCall;
+import io.millrace.console.client.KafkaClients;
+import io.millrace.console.route.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+
+/** Producing in version 2. A request is checked as a whole; once anything is sent, each record gets its own result. */
+final class RecordsV2 {
+
+    private final KafkaClients clients;
+    private final BatchLimits limits;
+
+    RecordsV2(KafkaClients clients, BatchLimits limits) {
+        this.clients = clients;
+        this.limits = limits;
+    }
+
+    void serve(ProxyRoutes routes) {
+        routes.withBody("POST", "/topics/*", (call, path) -> produce(call, path.getFirst(), null));
+        routes.withBody("POST", "/topics/*/partitions/*",
+                (call, path) -> produce(call, path.getFirst(), ProxyRoutes.partition(path.get(1))));
+    }
+
+    /** @param partition of the path; null if it names none */
+    static List<ProducerRecord<byte[], byte[]>> parse(InputStream body, Format format, String topic, Integer partition)
+            throws IOException {
+        Fields request = new Fields(RequestParser.single(body, "key", "value"), "", ProxyError.INVALID, "records",
+                "key_schema", "key_schema_id", "value_schema", "value_schema_id");
+        request.refuseSchemas("key_schema", "key_schema_id", "value_schema", "value_schema_id");
+        List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
+        for (Fields record : request.objects("records", "key", "value", "partition")) {
+            Integer own = record.integer("partition", 0);
+            records.add(new ProducerRecord<>(topic, own == null ? partition : own, format.bytes(record, "key"),
+                    format.bytes(record, "value")));
+        }
+        if (records.isEmpty()) {
+            throw request.invalid("records", "must be a list with at least one record in it");
+        }
+        return records;
+    }
+
+    private HttpAnswer produce(HttpCall call, String topic, Integer partition)
+            throws IOException, InterruptedException {
+        List<ProducerRecord<byte[], byte[]>> records = parse(call.body(), Format.of(call), topic, partition);
+        TopicWriter writer = new TopicWriter(clients, limits, topic);
+        try {
+            writer.require(partition);
+        } catch (AuthorizationException _) {
+            // Each record reports it, as when only the right to write is missing.
+        }
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+        for (ProducerRecord<byte[], byte[]> record : records) {
+            sent.add(writer.send(record));
+        }
+        ObjectNode answer = Json.object();
+        ArrayNode offsets = answer.putArray("offsets");
+        int status = 200;
+        for (Future<RecordMetadata> result : sent) {
+            try {
+                RecordMetadata written = result.get();
+                offsets.addObject().put("partition", written.partition()).put("offset", written.offset())
+                        .putNull("error_code").putNull("error");
+            } catch (ExecutionException e) {
+                int code = code(e.getCause());
+                offsets.addObject().putNull("partition").putNull("offset").put("error_code", code)
+                        .put("error", e.getCause().getMessage());
+                if (code == ProxyError.UNAUTHENTICATED || code == ProxyError.FORBIDDEN) {
+                    status = ProxyError.status(code);
+                }
+            }
+        }
+        return Json.answer(status, Format.PLAIN, answer.putNull("key_schema_id").putNull("value_schema_id"));
+    }
+
+    private static int code(Throwable failure) {
+        return switch (failure) {
+            case ProxyError error -> error.code();
+            case AuthenticationException _ -> ProxyError.UNAUTHENTICATED;
+            case AuthorizationException _ -> ProxyError.FORBIDDEN;
+            case RetriableException _ -> ProxyError.KAFKA_RETRIABLE;
+            default -> ProxyError.KAFKA;
+        };
+    }
+}
