@@ -16,7 +16,10 @@ import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
 /** Consumer groups of version 3, and how far behind they are. */
 final class GroupsV3 {
@@ -37,8 +40,14 @@ final class GroupsV3 {
             cluster.check(path.getFirst());
             ObjectNode list = cluster.list("KafkaConsumerGroupList", call, "consumer-groups");
             List<String> ids = KafkaClients.got(clients.admin().listConsumerGroups().all()).stream().map(group -> group.groupId()).sorted().toList();
-            KafkaClients.got(clients.admin().describeConsumerGroups(ids).all()).values().stream().sorted(Comparator.comparing(ConsumerGroupDescription::groupId))
-                    .forEach(group -> list.withArray("data").add(group(call, group)));
+            Map<String, KafkaFuture<ConsumerGroupDescription>> groups = clients.admin().describeConsumerGroups(ids).describedGroups();
+            for (String id : ids) {
+                try {
+                    list.withArray("data").add(group(call, KafkaClients.got(groups.get(id))));
+                } catch (GroupAuthorizationException | GroupIdNotFoundException _) {
+                    // Whoever may describe the cluster is told of all groups, and a group may have gone since.
+                }
+            }
             return Json.answer(list);
         });
         routes.on("GET", GROUP, (call, path) -> Json.answer(group(call, described(path))));
