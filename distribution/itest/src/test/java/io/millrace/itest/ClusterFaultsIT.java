@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.FAULTS)
 class ClusterFaultsIT {
 
-    private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", 5);
+    private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", Fault.values().length);
     private static final int NODES = 3;
 
     /** What happens to a node. */
@@ -41,7 +42,17 @@ class ClusterFaultsIT {
         /** It is stopped in order. */
         STOP,
         /** All processes die at once. */
-        KILL_ALL
+        KILL_ALL,
+        /** Its directory is put back from a copy, while the others run or after all have died. */
+        RESTORE,
+        /** A segment is removed, cut short or has a bit flipped, likewise. */
+        DAMAGE,
+        /** It is unregistered and joins again with an empty directory. */
+        REPLACE,
+        /** A partition is moved away from it and back, with a kill and a cancel in between. */
+        MOVE,
+        /** It is away while {@code min.insync.replicas} is lowered and raised. */
+        MIN_ISR
     }
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -59,7 +70,8 @@ class ClusterFaultsIT {
         try {
             begin();
             String bootstrap = nodes.stream().map(Millrace::bootstrap).collect(Collectors.joining(","));
-            try (CrashWorkload workload = new CrashWorkload(bootstrap, (short) -1)) {
+            try (CrashWorkload workload = new CrashWorkload(bootstrap, (short) NODES);
+                    OperatorActions operator = new OperatorActions(bootstrap)) {
                 workload.addKcat();
                 for (int fault = 0; fault < FAULTS; fault++) {
                     workload.awaitProgress();
@@ -68,7 +80,9 @@ class ClusterFaultsIT {
                     Map<TopicPartition, Long> confirmed = workload.confirmedOffsets();
                     Fault next = fault < Fault.values().length ? Fault.values()[fault] : Fault.values()[random.nextInt(Fault.values().length)];
                     faults.merge(next, 1, Integer::sum);
-                    happen(next, random.nextInt(NODES), workload, random);
+                    int node = random.nextInt(NODES);
+                    System.out.println((fault + 1) + ": " + next + " of node " + (node + 1));
+                    happen(next, node, workload, operator, random);
                     workload.assertTopicsAndOffsetsAreThere(confirmed);
                 }
                 workload.awaitProgress();
@@ -91,7 +105,7 @@ class ClusterFaultsIT {
         return folder.resolve("node-" + node);
     }
 
-    private void happen(Fault fault, int node, CrashWorkload workload, Random random) throws Exception {
+    private void happen(Fault fault, int node, CrashWorkload workload, OperatorActions operator, Random random) throws Exception {
         switch (fault) {
             case KILL -> {
                 nodes.get(node).kill();
@@ -118,19 +132,102 @@ class ClusterFaultsIT {
                 nodes.get(node).signal("CONT");
             }
             case KILL_ALL -> {
-                for (Millrace each : nodes) {
-                    each.kill();
-                }
-                // None is ready before there are two.
-                List<Thread> starts = new ArrayList<>();
-                for (int each = 0; each < NODES; each++) {
-                    int starting = each;
-                    starts.add(Thread.ofPlatform().start(() -> restart(starting)));
-                }
-                for (Thread start : starts) {
-                    start.join();
-                }
+                killAll();
+                restartAll();
             }
+            case RESTORE -> {
+                operator.awaitFullReplication();
+                Path backup = folder.resolve("backup");
+                end(node, random);
+                OperatorActions.copy(data(node), backup);
+                restart(node);
+                operator.awaitFullReplication();
+                workload.awaitProgress();
+                whileDown(node, random, () -> OperatorActions.copy(backup, data(node)));
+                operator.awaitFullReplication();
+            }
+            case DAMAGE -> {
+                operator.awaitFullReplication();
+                Path log = data(node).resolve("broker/logs/" + somePartition(random));
+                whileDown(node, random, () -> System.out.println(OperatorActions.damage(log, random)));
+                operator.awaitFullReplication();
+            }
+            case REPLACE -> {
+                operator.awaitFullReplication();
+                nodes.get(node).kill();
+                operator.unregister(node + 1);
+                OperatorActions.delete(data(node));
+                nodes.set(node, Millrace.startOn(ports.get(node), data(node),
+                        List.of("--join", nodes.get((node + 1) % NODES).bootstrap(), "--set", "node.id=" + (node + 1))));
+                operator.awaitFullReplication();
+            }
+            case MOVE -> {
+                TopicPartition partition = somePartition(random);
+                List<Integer> all = List.of(node + 1, (node + 1) % NODES + 1, (node + 2) % NODES + 1);
+                operator.move(partition, all.subList(1, 2 + random.nextInt(2)));
+                workload.awaitProgress();
+                operator.move(partition, all);
+                nodes.get(node).kill();
+                operator.cancelMove(partition);
+                restart(node);
+                operator.move(partition, all);
+                operator.awaitFullReplication();
+            }
+            case MIN_ISR -> {
+                String topic = somePartition(random).topic();
+                operator.setMinIsr(topic, "3");
+                end(node, random);
+                operator.setMinIsr(topic, "1");
+                workload.awaitProgress();
+                operator.setMinIsr(topic, null);
+                restart(node);
+            }
+        }
+    }
+
+    private static TopicPartition somePartition(Random random) {
+        return new TopicPartition(random.nextBoolean() ? "plain" : "transactional", random.nextInt(3));
+    }
+
+    private interface FileChange {
+        void run() throws IOException;
+    }
+
+    private void whileDown(int node, Random random, FileChange change) throws Exception {
+        if (random.nextBoolean()) {
+            killAll();
+            change.run();
+            restartAll();
+        } else {
+            end(node, random);
+            change.run();
+            restart(node);
+        }
+    }
+
+    private void end(int node, Random random) throws InterruptedException {
+        if (random.nextBoolean()) {
+            nodes.get(node).kill();
+        } else {
+            assertThat(nodes.get(node).terminate(Duration.ofSeconds(30))).isZero();
+        }
+    }
+
+    private void killAll() throws InterruptedException {
+        for (Millrace each : nodes) {
+            each.kill();
+        }
+    }
+
+    /** None is ready before there are two. */
+    private void restartAll() throws InterruptedException {
+        List<Thread> starts = new ArrayList<>();
+        for (int each = 0; each < NODES; each++) {
+            int starting = each;
+            starts.add(Thread.ofPlatform().start(() -> restart(starting)));
+        }
+        for (Thread start : starts) {
+            start.join();
         }
     }
 
