@@ -124,9 +124,12 @@ final class Feed {
     }
 
     private static EpochEnd diverging(PartitionLog log, FetchPosition position) {
+        if (position.lastEpoch() < 0) {
+            // An empty log that starts behind this one's end, as after an unclean election.
+            return position.offset() > log.endOffset() ? new EpochEnd(log.leaderEpoch(), log.endOffset()) : null;
+        }
         PartitionLog.EpochEnd end = log.endOfEpoch(position.lastEpoch());
-        return position.lastEpoch() < 0 ? null
-                : EpochEnd.diverging(new EpochEnd(end.leaderEpoch(), end.endOffset()), position.lastEpoch(), position.offset()).orElse(null);
+        return EpochEnd.diverging(new EpochEnd(end.leaderEpoch(), end.endOffset()), position.lastEpoch(), position.offset()).orElse(null);
     }
 
     private synchronized void isNew(PartitionId partition) {

@@ -59,9 +59,9 @@ public final class FollowerState {
         highWatermark = Math.min(equal ? Math.max(highWatermark, answer.highWatermark()) : highWatermark, log.endOffset());
     }
 
-    /** The leader's end of an epoch this log may not have: the next answer leads further back, until both have it. */
+    /** The leader's end of an epoch this log may not have: the next answer leads further back, until both have it. It may be before this log's start. */
     private static long common(EpochEnd leaders, ReplicaLog log) {
         EpochEnd own = log.endOfEpoch(leaders.epoch());
-        return Math.max(log.startOffset(), Math.min(own.epoch() < 0 ? log.endOffset() : own.offset(), leaders.offset()));
+        return Math.min(own.epoch() < 0 ? log.endOffset() : own.offset(), leaders.offset());
     }
 }

@@ -56,6 +56,13 @@ class FollowerStateTest {
     }
 
     @Test
+    void itCutsBelowItsOwnStartIfTheLeaderEndsThere() {
+        FollowerState follower = new FollowerState(5, 20);
+        Log log = new Log(10, 20, 20, new TreeMap<>(Map.of(1, 10L)));
+        assertThat(follower.answered(follower.position(log), answer(4, new EpochEnd(1, 4)), log)).isEqualTo(new FollowerStep.Cut(4));
+    }
+
+    @Test
     void itKnowsNoMoreAfterACutThanBefore() {
         FollowerState follower = new FollowerState(5, 4);
         follower.done(answer(9, new EpochEnd(1, 10)), log(10, Map.of(1, 0L)));
