@@ -4,7 +4,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 @Command(name = "cluster", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
-        subcommands = ClusterRecover.class, description = "Recover a cluster that has lost most of its nodes.")
+        subcommands = {ClusterElect.class, ClusterRecover.class},
+        description = "Bring back partitions without a leader, or a cluster that has lost most of its nodes.")
 final class ClusterCommand implements Runnable {
 
     @CommandLine.Spec

@@ -87,13 +87,15 @@ public final class ClusterStatus implements HealthCheck {
         }
         int self = neighbours.self();
         List<Finding> findings = new ArrayList<>();
+        // Unregistering needs a majority.
+        boolean hasQuorum = cluster.nodes().stream().anyMatch(node -> node.id() == self && node.live());
         for (ClusterNode node : cluster.nodes()) {
             if (!node.live()) {
                 findings.add(new Finding("node", Integer.toString(node.id()), State.DEGRADED, node.id() == self
                         ? "this node does not hear enough of the others, and leads nothing; start those that are gone, or mend the network"
                         : Neighbours.name(node) + " is gone" + (since(cluster, node).isEmpty() ? "" : " since " + since(cluster, node))
-                        + "; start it again with the data folder that it had, or, if it never comes back, have Kafka's"
-                        + " 'kafka-cluster unregister --id " + node.id() + "' forget it"));
+                        + "; start it again with the data folder that it had"
+                        + (hasQuorum ? ", or, if it never comes back, have Kafka's 'kafka-cluster unregister --id " + node.id() + "' forget it" : "")));
             }
         }
         Replication replication = cluster.replication();
