@@ -70,7 +70,7 @@ export class Flow extends View {
         <p class="hint" ?hidden=${!this.#status}>Or point any Kafka client at <code>${this.#status?.listen.kafka}</code>. <code>millrace demo</code> shows the whole platform at work.</p>`);
     }
     return html`${shown.boxes.length ? drawing(shown, {label: 'Data’s way through the platform', room: document.querySelector('main')?.clientWidth ?? 1000, content: described(shown)}) : nothing}
-      ${shown.idle.length ? html`<h2>Topics that nothing here reads or writes</h2><div class="idle">${shown.idle.map(one => box(one))}</div>` : nothing}
+      ${shown.idle.length ? html`<h2>${shown.boxes.length ? 'Other topics' : 'Topics'}</h2><div class="idle">${shown.idle.map(one => box(one))}</div>` : nothing}
       ${shown.hidden ? html`<p class="hint"><a href="#/topics">${count(shown.hidden)} more</a></p>` : nothing}`;
   }
 }

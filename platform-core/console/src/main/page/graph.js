@@ -3,7 +3,7 @@
 import {some} from './figures.js';
 
 const MOST_IDLE_TOPICS = 12;
-const INTERNAL = /^(__|connect-(configs|offsets|status)$)/;
+const INTERNAL = /^__/;
 /** Topics that the platform makes for itself. */
 export const isInternal = topic => topic.internal || INTERNAL.test(topic.name);
 

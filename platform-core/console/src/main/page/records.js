@@ -15,6 +15,8 @@ import {View, empty} from './view.js';
 
 const AT_ONCE = 50;
 const MOST_LIVE = 500;
+/** Statuses after which the first search is repeated: not every broker knows a topic that was just created. */
+const PASSING = [0, 404, 503];
 const STARTS = {newest: 'Newest', oldest: 'Oldest', offset: 'Offset', time: 'Timestamp'};
 const COLUMNS = [
   {title: 'Timestamp', value: record => record.time},
@@ -37,6 +39,7 @@ export class Records extends View {
   #opened = new Set();
   #isLive;
   #isBusy = false;
+  #mayRetry = false;
   /** Counts searches, so that the answer to an earlier one is dropped. */
   #turn = 0;
 
@@ -59,7 +62,10 @@ export class Records extends View {
     this.#isBusy = true;
     redraw();
     await this.attempt(async () => {
-      const {page, records} = await this.#fetch({before: parameter('before'), after: parameter('after')});
+      const {page, records} = await this.#fetch({before: parameter('before'), after: parameter('after')}).catch(refused => {
+        this.#mayRetry = PASSING.includes(refused.status);
+        throw refused;
+      });
       if (turn === this.#turn) {
         this.#records = this.#query.from === 'newest' ? records : records.toReversed();
         this.#place = page;
@@ -72,7 +78,9 @@ export class Records extends View {
 
   async #follow() {
     const turn = this.#turn;
-    if (this.#isLive && this.#place && !this.#isBusy) {
+    if (this.#place === null && this.#mayRetry && !this.#isBusy && this.#about()) {
+      await this.#search();
+    } else if (this.#isLive && this.#place && !this.#isBusy) {
       const {page, records} = await this.#fetch({after: this.#place.newer});
       if (turn === this.#turn && this.#isLive) {
         const all = [...records, ...this.#records];

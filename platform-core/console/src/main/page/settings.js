@@ -19,7 +19,8 @@ export class TopicSettings extends View {
   constructor(topic) {
     super();
     this.#at = path('console', 'data', 'topics', topic, 'config');
-    this.attempt(() => this.#load());
+    // A broker may report a change only some time after it was confirmed.
+    this.watch(() => this.#load(), 5000);
   }
 
   async #load() {

@@ -111,11 +111,11 @@ export class Topic extends View {
   }
 
   draw() {
-    const isUsers = this.#topic !== null && !this.#topic.internal;
+    const isUserTopic = this.#topic !== null && !this.#topic.internal;
     return html`<header>${trail(['Topics', '#/topics'], [this.#name])}
-        ${this.#part === 'messages' ? html`<button @click=${() => this.#view.send()}>Produce message</button>` : nothing}
-        ${this.#part === 'partitions' && isUsers ? html`<button @click=${() => this.#addPartitions()}>Add partitions</button>` : nothing}
-        ${this.#topic?.internal ? html`<span class="state">internal</span>` : html`<button class="risky" ?disabled=${!isUsers} @click=${() => this.#delete()}>Delete</button>`}</header>
+        ${this.#part === 'messages' && !this.#topic?.internal ? html`<button @click=${() => this.#view.send()}>Produce message</button>` : nothing}
+        ${this.#part === 'partitions' && isUserTopic ? html`<button @click=${() => this.#addPartitions()}>Add partitions</button>` : nothing}
+        ${this.#topic?.internal ? html`<span class="state">internal</span>` : html`<button class="risky" ?disabled=${!isUserTopic} @click=${() => this.#delete()}>Delete</button>`}</header>
       ${tabs(link('topics', this.#name), this.#part, TABS)}
       ${this.#view && !this.problem ? nothing : this.trouble()}${this.#content()}`;
   }

@@ -38,13 +38,13 @@ public final class PageData implements HttpResource {
         Disks disks = new Disks(clients);
         Traffic traffic = new Traffic(context);
         Topics topics = new Topics(clients, disks, traffic);
-        TopicSettings settings = new TopicSettings(clients);
+        TopicSettings settings = new TopicSettings(clients, topics);
         Groups groups = new Groups(clients, topics);
         GroupReset reset = new GroupReset(clients);
         Converters converters = new Converters(context, clients);
         Records records = new Records(clients, converters);
         RecordExport export = new RecordExport(clients, converters);
-        StoredRecords stored = new StoredRecords(clients);
+        StoredRecords stored = new StoredRecords(clients, topics);
         Acls acls = new Acls(clients);
         NodeFigures figures = new NodeFigures(clients, traffic, disks);
         MavenPlugins plugins = new MavenPlugins(context, config.home().resolve("lib/maven"), config.data().resolve("plugins/uploads"));

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -26,9 +25,11 @@ final class StoredRecords {
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final KafkaClients clients;
+    private final Topics topics;
 
-    StoredRecords(KafkaClients clients) {
+    StoredRecords(KafkaClients clients, Topics topics) {
         this.clients = clients;
+        this.topics = topics;
     }
 
     /**
@@ -94,11 +95,14 @@ final class StoredRecords {
         String topic = Json.text(asked, "topic");
         Integer partition = Fields.number(asked, "partition", Integer.MAX_VALUE).orElse(null);
         // The producer would create a misspelled topic, and wait for a partition that does not exist.
-        RecordQuery.partitions(clients, topic, partition == null ? -1 : partition);
+        topics.requireUserTopic(topic, "be written to");
+        if (partition != null) {
+            RecordQuery.partitions(clients, topic, partition);
+        }
         try {
-            RecordMetadata sent = clients.producer().send(new ProducerRecord<>(topic, partition, record.key(), record.value(), record.headers())).get();
+            RecordMetadata sent = clients.sendAlone(new ProducerRecord<>(topic, partition, record.key(), record.value(), record.headers()));
             return Json.object().put("topic", topic).put("partition", sent.partition()).put("offset", sent.offset());
-        } catch (ExecutionException | KafkaException failed) {
+        } catch (KafkaException failed) {
             for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
                 if (cause instanceof ApiException refused) {
                     throw refused;

@@ -1,5 +1,8 @@
 package io.millrace.console.data;
 
+import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_COMPACT;
+import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_CONFIG;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,9 +27,11 @@ import org.apache.kafka.common.config.ConfigResource.Type;
 final class TopicSettings {
 
     private final KafkaClients clients;
+    private final Topics topics;
 
-    TopicSettings(KafkaClients clients) {
+    TopicSettings(KafkaClients clients, Topics topics) {
         this.clients = clients;
+        this.topics = topics;
     }
 
     /** @param asked name, partitions and replicas (none for the node's default), config */
@@ -44,11 +49,13 @@ final class TopicSettings {
     ObjectNode addPartitions(String topic, ObjectNode asked) throws InterruptedException {
         Fields.only(asked, "total");
         int total = Fields.number(asked, "total", Integer.MAX_VALUE).orElseThrow(() -> new HttpError(422, "total must be given: the new number of partitions"));
+        topics.requireUserTopic(topic, "get more partitions");
         KafkaClients.got(clients.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(total))).all());
         return PageData.done();
     }
 
     ObjectNode delete(String topic) throws InterruptedException {
+        topics.requireUserTopic(topic, "be deleted");
         KafkaClients.got(clients.admin().deleteTopics(List.of(topic)).all());
         return PageData.done();
     }
@@ -71,6 +78,10 @@ final class TopicSettings {
 
     /** @param changes values by name; null for what the node has */
     ObjectNode change(String topic, ObjectNode changes) throws InterruptedException {
+        // Setting compact is how such a topic is repaired.
+        if (changes.has(CLEANUP_POLICY_CONFIG) && !changes.path(CLEANUP_POLICY_CONFIG).asText().equals(CLEANUP_POLICY_COMPACT)) {
+            topics.requireUserTopic(topic, "get another cleanup.policy than compact");
+        }
         List<AlterConfigOp> operations = new ArrayList<>();
         for (Map.Entry<String, JsonNode> change : changes.properties()) {
             JsonNode value = change.getValue();

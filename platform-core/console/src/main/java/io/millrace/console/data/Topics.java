@@ -141,7 +141,7 @@ final class Topics {
                 hasOffsets &= now.begins().containsKey(at) && now.ends().containsKey(at);
                 leaderless += now.ends().containsKey(at) ? 0 : 1;
             }
-            topics.addObject().put("name", topic.name()).put("internal", topic.isInternal()).put("partitions", topic.partitions().size())
+            topics.addObject().put("name", topic.name()).put("internal", isInternal(topic)).put("partitions", topic.partitions().size())
                     .put("replicas", topic.partitions().isEmpty() ? 0 : topic.partitions().getFirst().replicas().size())
                     .put("kept", hasOffsets ? Long.valueOf(end - begin) : null).put("in", in.getOrDefault(topic.name(), in.isEmpty() ? end : 0L))
                     .put("bytes", usage.bytesOf(topic.name())).put("lacking", lacking).put("leaderless", leaderless);
@@ -149,10 +149,27 @@ final class Topics {
         return answer;
     }
 
+    /** An external cluster does not know which topics hold the platform's state. */
+    private boolean isInternal(TopicDescription topic) {
+        return topic.isInternal() || clients.platformTopics().contains(topic.name());
+    }
+
+    /**
+     * Asks the broker first, so that only those who may see the topic learn what it is.
+     *
+     * @param action such as "be deleted"
+     * @throws HttpError if it is an internal topic, or does not exist
+     */
+    void requireUserTopic(String name, String action) throws InterruptedException {
+        if (isInternal(describe(clients.admin(), name))) {
+            throw new HttpError(409, name + " is an internal topic, which holds the state of the platform or of Kafka; it cannot " + action + " here");
+        }
+    }
+
     ObjectNode one(String name) throws InterruptedException {
         Snapshot now = look(clients.admin(), List.of(describe(clients.admin(), name)));
         TopicDescription topic = now.topics().iterator().next();
-        ObjectNode answer = Json.object().put("name", name).put("id", topic.topicId().toString()).put("internal", topic.isInternal())
+        ObjectNode answer = Json.object().put("name", name).put("id", topic.topicId().toString()).put("internal", isInternal(topic))
                 .put("cluster", clients.broker().clusterId());
         ArrayNode partitions = answer.putArray("partitions");
         for (TopicPartitionInfo partition : topic.partitions()) {
