@@ -1,6 +1,6 @@
 package io.millrace.cli;
 
-import static io.millrace.cli.Output.row;
+import static io.millrace.cli.Topics.row;
 
 import java.io.IOException;
 import java.util.Comparator;
