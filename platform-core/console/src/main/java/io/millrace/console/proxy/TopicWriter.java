@@ -9,7 +9,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.header.Header;
 
 /**
@@ -57,8 +61,7 @@ final class TopicWriter {
         }
         // The producer's metadata may be minutes old.
         if (System.nanoTime() - countedAt >= RECOUNT_NANOS) {
-            partitions = KafkaClients.got(clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic))
-                    .partitions().size();
+            partitions = describedPartitions();
             countedAt = System.nanoTime();
         }
         if (partition >= partitions) {
@@ -67,18 +70,32 @@ final class TopicWriter {
         }
     }
 
-    private void lookUp() {
+    private void lookUp() throws InterruptedException {
         // A failed look-up takes seconds, which not every record is to spend.
         if (lookupFailure != null && System.nanoTime() - failedAt < RETRY_NANOS) {
             throw lookupFailure;
         }
         try {
-            partitions = clients.producer().partitionsFor(topic).size();
+            partitions = knownPartitions();
         } catch (KafkaException e) {
             lookupFailure = e;
             failedAt = System.nanoTime();
             throw e;
         }
+    }
+
+    private int knownPartitions() throws InterruptedException {
+        try {
+            return clients.producer().partitionsFor(topic).size();
+        } catch (TimeoutException _) {
+            // The producer says the same of a missing topic and of a busy cluster that is still creating it.
+            return describedPartitions();
+        }
+    }
+
+    private int describedPartitions() throws InterruptedException {
+        return KafkaClients.got(clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic))
+                .partitions().size();
     }
 
     CompletableFuture<RecordMetadata> send(ProducerRecord<byte[], byte[]> record) throws InterruptedException {
@@ -88,8 +105,15 @@ final class TopicWriter {
             int limit = limits.of(topic);
             return size + RECORD_OVERHEAD > limit ? sendAlone(record, size, limit) : sendBatched(record);
         } catch (KafkaException | ProxyError e) {
-            return CompletableFuture.failedFuture(e);
+            return CompletableFuture.failedFuture(explained(e));
         }
+    }
+
+    /** A user who may write nowhere is refused a producer id, which the producer reports in other words, or wrapped. */
+    private Exception explained(Exception failure) {
+        boolean isRefused = failure instanceof ClusterAuthorizationException
+                || failure.getCause() instanceof AuthorizationException;
+        return isRefused ? new TopicAuthorizationException("Not authorized to write to topic " + topic) : failure;
     }
 
     private CompletableFuture<RecordMetadata> sendBatched(ProducerRecord<byte[], byte[]> record) {
@@ -98,7 +122,7 @@ final class TopicWriter {
             if (failure == null) {
                 result.complete(written);
             } else {
-                result.completeExceptionally(failure);
+                result.completeExceptionally(explained(failure));
             }
             completed.release();
         });
