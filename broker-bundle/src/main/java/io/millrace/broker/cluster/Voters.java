@@ -34,8 +34,12 @@ final class Voters {
         return members < 3 ? 1 : members < 5 ? 3 : 5;
     }
 
-    /** Takes the next step towards the members that the metadata calls for. For the controller; does not block. */
+    /** Takes the next step towards the members that the metadata calls for. Does not block. */
     static void reconcile(Quorum quorum, Supplier<ClusterNodes> newest) {
+        // Any other node may know members whose registrations it has not applied yet, as during its start.
+        if (!quorum.isLeading()) {
+            return;
+        }
         // In this order: a node is registered before it is admitted, so a new member is never taken for a removed one.
         List<Member> members = quorum.members();
         ClusterNodes nodes = newest.get();

@@ -1,11 +1,16 @@
 package io.millrace.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.millrace.broker.quorum.Member;
+import io.millrace.broker.quorum.Quorum;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,6 +38,15 @@ class VotersTest {
                         .map(next -> next.action() + " " + next.member().node())
                         .orElse(""))
                 .isEqualTo(change);
+    }
+
+    @Test
+    void aNodeThatDoesNotLeadDecidesNothingByItsMetadata(@TempDir Path directory) {
+        Member self = new Member(1, new Uuid(0, 1), "host:1", false);
+        AgreedImages images = new AgreedImages((_, _, _) -> {}, (_, _, _) -> {});
+        try (Quorum quorum = Quorum.join(directory, self, images, (_, _) -> {})) {
+            Voters.reconcile(quorum, () -> fail("metadata that may be behind was consulted"));
+        }
     }
 
     private static Stream<Member> members(String nodes, boolean vote) {
