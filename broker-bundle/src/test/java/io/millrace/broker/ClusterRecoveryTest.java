@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.health.HealthCheck.Finding;
+import io.millrace.broker.log.LiveCopy;
 import io.millrace.testing.Suite;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,6 +205,33 @@ class ClusterRecoveryTest {
             nodes.start(1, 0);
             nodes.write(1, "orders", "after");
             assertThat(nodes.read(1, "orders")).containsExactly("before", "after");
+        }
+    }
+
+    @Test
+    @Tag(Suite.FAULTS)
+    void aRestoredVoterAndOneThatIsBehindWaitForTheThird() throws Exception {
+        try (RestartableNodes nodes = new RestartableNodes(directory, false)) {
+            nodes.startThree();
+            nodes.stop(2);
+            Path backup = directory.resolve("backup");
+            LiveCopy.copy(nodes.data(2), backup, _ -> true);
+            nodes.start(2, 0);
+            nodes.create("early", 1, 2, 3);
+            nodes.stop(3);
+            nodes.create("late", 1, 2);
+            nodes.stop(2, 1);
+            nodes.wipe(2);
+            Files.move(backup, nodes.data(2));
+
+            List<Future<BrokerServer>> starts = List.of(nodes.launch(2, 0), nodes.launch(3, 0));
+            await(() -> Files.exists(nodes.data(2).resolve("quorum/incomplete")));
+            nodes.start(1, 0);
+            for (Future<BrokerServer> start : starts) {
+                start.get();
+            }
+            nodes.awaitInSync(3, "late", 2);
+            assertThat(nodes.read(3, "late")).containsExactly("late");
         }
     }
 

@@ -89,7 +89,7 @@ class DamagedReplicasTest {
             cluster.stop(3);
             values.addAll(cluster.write("orders", "new", 10, 10));
             cluster.crash(1, 2);
-            cluster.restore(2, backup);
+            cluster.restoreRecords(2, backup);
 
             cluster.start(2, 3);
             cluster.awaitPartition("orders", partition -> ids(partition.elr()).equals(List.of(1)));
@@ -114,7 +114,7 @@ class DamagedReplicasTest {
             values.addAll(cluster.write("orders", "new", 10, 10));
             List<String> cached = cluster.write("cached", "r", 10, 10);
             cluster.crash(1, 2, 3);
-            cluster.restore(1, snapshot);
+            cluster.restoreRecords(1, snapshot);
 
             cluster.start(1, 3);
             cluster.assertHas("orders", values);

@@ -133,6 +133,13 @@ final class RestartableCluster implements AutoCloseable {
         copy(backup, data(node));
     }
 
+    /** As {@link #restore}, but for the metadata: as if the backup were of a time since which that has not changed. */
+    void restoreRecords(int node, Path backup) throws IOException {
+        delete(backup.resolve("quorum"));
+        copy(data(node).resolve("quorum"), backup.resolve("quorum"));
+        restore(node, backup);
+    }
+
     private static void copy(Path from, Path to) throws IOException {
         LiveCopy.copy(from, to, name -> !name.equals(".lock"), StandardCopyOption.COPY_ATTRIBUTES);
     }

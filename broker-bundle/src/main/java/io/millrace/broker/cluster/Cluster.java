@@ -122,7 +122,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         try {
             discovery.start(join);
             place.storage().registering(incarnation);
-            node.register(this::arrival, seeds, exclusion);
+            node.register(this::arrival, seeds, discovery::answering, exclusion);
             place.storage().registered(incarnation);
             node.controlling().registered();
             Membership.record(place.quorum());
@@ -172,6 +172,12 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             LOG.info("this node is not alone any more: others can join cluster {}", place.clusterId());
         }
         return node;
+    }
+
+    @Override
+    public short oldestVersion() {
+        ClusterNode known = node;
+        return known == null ? 1 : known.oldestPeerVersion();
     }
 
     @Override
@@ -351,7 +357,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
 
     /** Why this node does not serve, if the cause lies in the cluster. */
     public List<Finding> findings() {
-        return exclusion.reason().map(why -> new Finding("cluster", "membership", State.FAILED, why))
+        return exclusion.reason().or(() -> Optional.ofNullable(node).flatMap(known -> known.quorum().failure())).map(why -> new Finding("cluster", "membership", State.FAILED, why))
                 .or(() -> missingMajority().filter(_ -> !mayLead()).map(why -> new Finding("cluster", "quorum", State.DEGRADED, "the cluster has no leader: " + why)))
                 .stream().toList();
     }

@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +80,7 @@ final class ClusterNode implements AutoCloseable {
         this.clusterName = lineage.name();
         this.self = place.node();
         this.recognition = place.recognition();
-        this.links = new PeerLinks(() -> hello(Hello.Purpose.CALLS), recognition);
+        this.links = new PeerLinks(() -> hello(Hello.Purpose.CALLS), recognition, this::oldestPeerVersion);
         this.images = new AgreedImages(metadata.follower(), (_, _, leads) -> led(leads));
         this.quorum = opening.open(images, (to, message) -> links.tell(to.address(), Call.QUORUM, message));
         images.changeBy(quorum);
@@ -103,6 +104,11 @@ final class ClusterNode implements AutoCloseable {
 
     private Hello hello(Hello.Purpose purpose) {
         return new Hello(purpose, clusterName, self, epoch());
+    }
+
+    /** Releases that speak only version 1 skip the records of later metadata versions, so they must not vote or lead then. */
+    short oldestPeerVersion() {
+        return (short) (images.image().nodes().metadataVersion() > 0 ? 2 : 1);
     }
 
     /** Of this node's registration; -1 if there is none. */
@@ -170,18 +176,21 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /** Blocks until the node is registered and knows everything that was agreed on before. */
-    void register(LongFunction<Arrival> arrivals, List<String> seeds, Exclusion exclusion) throws InterruptedException, RefusedException {
+    void register(LongFunction<Arrival> arrivals, List<String> seeds, Supplier<List<String>> answering, Exclusion exclusion) throws InterruptedException, RefusedException {
         long began = System.nanoTime();
         long told = began;
+        long asksAll = began + TimeUnit.MILLISECONDS.toNanos(TIMES.granted());
         Arrival arrival = arrivals.apply(epoch());
         while (!isRegistered(arrival)) {
             images.requireReadable();
-            Optional<String> excluded = exclusion.reason();
+            Optional<String> excluded = exclusion.reason().or(quorum::failure);
             if (excluded.isPresent()) {
                 throw new IllegalStateException(excluded.get());
             }
             try {
-                ByteBuffer answer = ask(seeds, Call.REGISTER, arrival.bytes(), REGISTER_MILLIS);
+                // No leader speaks to a node that was removed, so it asks the members that it knows.
+                List<String> asked = seeds.isEmpty() && System.nanoTime() - asksAll > 0 ? answering.get() : seeds;
+                ByteBuffer answer = ask(asked, Call.REGISTER, arrival.bytes(), REGISTER_MILLIS);
                 // After the epoch.
                 Clocks.compare(System.currentTimeMillis(), answer.getLong(answer.position() + Long.BYTES), "the node that decides").ifPresent(LOG::warn);
             } catch (RefusedException refused) {
@@ -239,7 +248,7 @@ final class ClusterNode implements AutoCloseable {
 
     private PeerStream call(int node, Hello.Purpose purpose) throws IOException {
         String address = address(node).orElseThrow(() -> new IOException("node " + node + " is not there"));
-        PeerStream there = PeerServer.call(PeerLinks.parse(address), hello(purpose), recognition);
+        PeerStream there = PeerServer.call(PeerLinks.parse(address), hello(purpose), recognition, oldestPeerVersion());
         links.watch(there, address);
         return there;
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +46,7 @@ final class Discovery implements AutoCloseable {
     private final Supplier<Member> self;
     /** Peer addresses that other members named. They are only tried: a member is believed only about itself. */
     private final Set<String> hints = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, String> answering = new ConcurrentHashMap<>();
     private final Set<Target> busy = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
@@ -140,6 +142,11 @@ final class Discovery implements AutoCloseable {
         }
     }
 
+    /** The peer addresses at which other nodes of this cluster have been met. */
+    List<String> answering() {
+        return List.copyOf(answering.values());
+    }
+
     /** The answer to another node's greeting. */
     Greeting answer(Greeting other) {
         heard(other);
@@ -166,6 +173,9 @@ final class Discovery implements AutoCloseable {
             if (quorum.members().stream().anyMatch(member -> member.id().equals(other.sender().id()))
                     && !other.sender().id().equals(self.get().id())) {
                 quorum.locate(other.sender());
+            }
+            if (other.sender().node() != place.node()) {
+                answering.put(other.sender().node(), other.sender().address());
             }
             other.peers().stream().filter(peer -> !peer.equals(place.peers())).forEach(hints::add);
         } else if (lineage.yieldsTo(other.lineage()) && !isCopyOfALiveNode(node, other.sender())) {

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ final class PeerLink implements AutoCloseable {
     private final InetSocketAddress address;
     private final Supplier<Hello> hello;
     private final Recognition recognition;
+    private final IntSupplier oldestVersion;
     private final LinkedBlockingQueue<Outgoing> waiting = new LinkedBlockingQueue<>(MOST_WAITING);
     private final Map<Long, CompletableFuture<ByteBuffer>> asked = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong(NO_ANSWER);
@@ -38,7 +40,8 @@ final class PeerLink implements AutoCloseable {
     private volatile PeerStream stream;
     private volatile boolean closed;
 
-    PeerLink(InetSocketAddress address, Supplier<Hello> hello, Recognition recognition) {
+    PeerLink(InetSocketAddress address, Supplier<Hello> hello, Recognition recognition, IntSupplier oldestVersion) {
+        this.oldestVersion = oldestVersion;
         this.address = address;
         this.hello = hello;
         this.recognition = recognition;
@@ -88,7 +91,7 @@ final class PeerLink implements AutoCloseable {
         try {
             PeerStream open = stream;
             if (open == null) {
-                open = PeerServer.call(address, hello.get(), recognition);
+                open = PeerServer.call(address, hello.get(), recognition, oldestVersion.getAsInt());
                 stream = open;
                 PeerStream reading = open;
                 Thread.ofVirtual().name("answers of node at " + address).start(() -> read(reading));

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** The connections on which this node calls others, by address. Thread-safe; never blocks. */
@@ -12,17 +13,24 @@ public final class PeerLinks implements AutoCloseable {
 
     private final Supplier<Hello> hello;
     private final Recognition recognition;
+    private final IntSupplier oldestVersion;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
 
     /** @param hello how this node introduces itself, asked for each connection */
     public PeerLinks(Supplier<Hello> hello, Recognition recognition) {
+        this(hello, recognition, () -> 1);
+    }
+
+    /** @param oldestVersion of the peer protocol that other nodes may speak, asked for each connection */
+    public PeerLinks(Supplier<Hello> hello, Recognition recognition, IntSupplier oldestVersion) {
+        this.oldestVersion = oldestVersion;
         this.hello = hello;
         this.recognition = recognition;
     }
 
     /** @param address {@code host:port} */
     private PeerLink link(String address) {
-        return links.computeIfAbsent(address, to -> new PeerLink(parse(to), hello, recognition));
+        return links.computeIfAbsent(address, to -> new PeerLink(parse(to), hello, recognition, oldestVersion));
     }
 
     /** @param address {@code host:port}, an IPv6 address in brackets */

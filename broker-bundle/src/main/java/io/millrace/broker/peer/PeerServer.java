@@ -41,6 +41,11 @@ public final class PeerServer implements AutoCloseable {
     /** Serves connections, each until it ends. */
     public interface Host {
 
+        /** Of the peer protocol; nodes that speak only earlier ones are refused. */
+        default short oldestVersion() {
+            return 1;
+        }
+
         /** @throws RefusedException if the node may not call for that; it is told why */
         void check(Hello hello) throws IOException;
 
@@ -169,7 +174,7 @@ public final class PeerServer implements AutoCloseable {
             ByteBuffer first = stream.read(LONGEST_HELLO);
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(first.array(), first.position(), first.remaining()));
             Hello hello = Hello.read(in);
-            stream.negotiated(ProtocolVersions.SUPPORTED.negotiate(ProtocolVersions.read(in)));
+            stream.negotiated(ProtocolVersions.from(host.oldestVersion()).negotiate(ProtocolVersions.read(in)));
             host.check(hello);
             stream.write(welcome(""));
             return hello;
@@ -203,19 +208,24 @@ public final class PeerServer implements AutoCloseable {
 
     /** Connects to another node. @throws RefusedException if it does not want to be called for that */
     public static PeerStream call(InetSocketAddress address, Hello hello, Recognition recognition) throws IOException {
+        return call(address, hello, recognition, 1);
+    }
+
+    /** @param oldest version of the peer protocol that the other node may speak */
+    public static PeerStream call(InetSocketAddress address, Hello hello, Recognition recognition, int oldest) throws IOException {
         try {
-            return callOnce(address, hello, recognition);
+            return callOnce(address, hello, recognition, oldest);
         } catch (RefusedException | ElsewhereException | ConnectException known) {
             throw known;
         } catch (IOException failed) {
             if (recognition.isClosed() && recognition.takesOpen()) {
-                return callOnce(address, hello, Recognition.NONE);
+                return callOnce(address, hello, Recognition.NONE, oldest);
             }
             throw failed;
         }
     }
 
-    private static PeerStream callOnce(InetSocketAddress address, Hello hello, Recognition recognition) throws IOException {
+    private static PeerStream callOnce(InetSocketAddress address, Hello hello, Recognition recognition, int oldest) throws IOException {
         PeerStream stream = PeerStream.connect(address, recognition);
         CompletableFuture<Void> welcomed = PeerStream.closeAfter(ENTER_SECONDS, stream.channel());
         try {
@@ -232,7 +242,7 @@ public final class PeerServer implements AutoCloseable {
             if (!refusal.isEmpty()) {
                 throw new RefusedException(refusal);
             }
-            stream.negotiated(ProtocolVersions.SUPPORTED.negotiate(ProtocolVersions.read(answer)));
+            stream.negotiated(ProtocolVersions.from(oldest).negotiate(ProtocolVersions.read(answer)));
             return stream;
         } catch (SSLException refused) {
             stream.close();

@@ -15,12 +15,18 @@ record ProtocolVersions(short min, short max) {
     static final ProtocolVersions SUPPORTED = new ProtocolVersions((short) 1, (short) 2);
     private static final ProtocolVersions FIRST = new ProtocolVersions((short) 1, (short) 1);
 
+    /** What this release speaks, from that version on. */
+    static ProtocolVersions from(int oldest) {
+        return new ProtocolVersions((short) Math.max(oldest, SUPPORTED.min), SUPPORTED.max);
+    }
+
     /** @throws RefusedException if the ranges do not overlap */
     short negotiate(ProtocolVersions other) throws RefusedException {
         short common = (short) Math.min(max, other.max);
         if (common < Math.max(min, other.min)) {
             throw new RefusedException("the nodes have no version of the peer protocol in common (" + other + " and "
-                    + this + "); upgrade the older node first to a release that speaks both");
+                    + this + "); upgrade the older node."
+                    + " A cluster does not take an earlier release back once all its nodes ran a later one");
         }
         return common;
     }

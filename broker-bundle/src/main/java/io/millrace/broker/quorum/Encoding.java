@@ -7,7 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -103,6 +106,22 @@ final class Encoding {
             entries.add(entry);
         }
         return new Stretch(previous, previousTerm, entries);
+    }
+
+    static void write(DataOutputStream to, Map<Uuid, Long> indexes) throws IOException {
+        to.writeInt(indexes.size());
+        for (Map.Entry<Uuid, Long> index : new TreeMap<>(indexes).entrySet()) {
+            write(to, index.getKey());
+            to.writeLong(index.getValue());
+        }
+    }
+
+    static Map<Uuid, Long> indexes(ByteBuffer from) {
+        Map<Uuid, Long> indexes = new HashMap<>();
+        for (int left = from.getInt(); left > 0; left--) {
+            indexes.put(id(from), from.getLong());
+        }
+        return indexes;
     }
 
     static <T> T value(T[] values, int number) {

@@ -2,6 +2,8 @@ package io.millrace.broker.quorum;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
 
 /**
  * What a leader knows of another member, and has sent it. Entries leave when the former ones were confirmed; signs of life between them name the entry that
@@ -77,7 +79,7 @@ final class Follower {
      * @param isDue whether it is to hear something in any case
      * @return null if there is nothing to say
      */
-    Message next(RaftLog log, long term, long committed, long end, boolean isDue, long now) {
+    Message next(RaftLog log, long term, long committed, Map<Uuid, Long> voters, long end, boolean isDue, long now) {
         if (snapshot == null && log.term(next - 1) < 0) {
             snapshot = log.snapshot();
             sent = 0;
@@ -95,11 +97,11 @@ final class Follower {
         isBusy |= hasMore;
         told = committed;
         round = Rounds.after(round, now);
-        return new Message.Append(term, round, stretch, committed, receipt());
+        return new Message.Append(term, round, stretch, committed, receipt(voters));
     }
 
-    private Message.Receipt receipt() {
-        return new Message.Receipt(matched, repair, repairEnd);
+    private Message.Receipt receipt(Map<Uuid, Long> voters) {
+        return new Message.Receipt(matched, repair, repairEnd, voters);
     }
 
     /** Nothing but a sign of life, which can be sent at any time in this term. */
@@ -108,7 +110,7 @@ final class Follower {
             return new Message.Piece(term, 0, snapshot.index(), snapshot.term(), snapshot.members(), snapshot.bytes().length, sent, NOTHING);
         }
         long previous = log.term(matched) < 0 ? log.snapshot().index() : matched;
-        return new Message.Append(term, 0, new Stretch(previous, log.term(previous), List.of()), committed, receipt());
+        return new Message.Append(term, 0, new Stretch(previous, log.term(previous), List.of()), committed, receipt(Map.of()));
     }
 
     private Message piece(long term, long now) {

@@ -69,6 +69,17 @@ final class Leadership implements Role {
         return Optional.ofNullable(followers.get(id));
     }
 
+    /** Up to where each voter has acknowledged committed entries, which no log may ever lose. */
+    Map<Uuid, Long> acknowledged() {
+        Map<Uuid, Long> ends = new LinkedHashMap<>();
+        log.members().voters().forEach(voter -> ends.put(voter.id(), Math.min(committed, stored(voter))));
+        return ends;
+    }
+
+    private long stored(Member voter) {
+        return voter.id().equals(self) ? stored : followers.get(voter.id()).matched();
+    }
+
     /** Whether others could have elected somebody else meanwhile. */
     boolean isDeserted(long now) {
         return isSuccessorTold && now >= handoverEnd || !log.members().isMajority(voter -> isThere(voter, now));
@@ -99,7 +110,7 @@ final class Leadership implements Role {
     }
 
     private void advance() {
-        long agreed = rules.agreed(log.members(), voter -> voter.id().equals(self) ? stored : followers.get(voter.id()).matched());
+        long agreed = rules.agreed(log.members(), this::stored);
         // An entry of an older term can still be replaced by a leader of a term between, even if a majority has it; one of this term settles all before it.
         if (agreed > committed && log.term(agreed) == term) {
             committed = agreed;
@@ -200,7 +211,7 @@ final class Leadership implements Role {
     }
 
     private void feed(Member member, long end, boolean isDue, long now, BiConsumer<Member, Message> send) {
-        Message next = followers.get(member.id()).next(log, term, committed, end, isDue, now);
+        Message next = followers.get(member.id()).next(log, term, committed, acknowledged(), end, isDue, now);
         if (next != null) {
             send.accept(member, next);
         }

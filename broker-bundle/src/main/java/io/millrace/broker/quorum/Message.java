@@ -1,5 +1,8 @@
 package io.millrace.broker.quorum;
 
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+
 /** What members tell each other. The term is the sender's, and one that is newer than the receiver's ends whatever the receiver is. */
 sealed interface Message {
 
@@ -23,8 +26,11 @@ sealed interface Message {
         UNSURE
     }
 
-    /** @param last index of the candidate's last entry */
-    record VoteRequest(long term, Election election, long last, long lastTerm, Candidate candidate) implements Message {
+    /**
+     * @param last        index of the candidate's last entry
+     * @param receiverHad up to where the candidate knows that the receiver has acknowledged committed entries
+     */
+    record VoteRequest(long term, Election election, long last, long lastTerm, Candidate candidate, long receiverHad) implements Message {
     }
 
     /**
@@ -44,8 +50,9 @@ sealed interface Message {
      * @param matched   up to where the follower acknowledged it
      * @param repair    the last {@link Appended#repair} that the leader got; 0 if none
      * @param repairEnd where the leader's log ended then, which covers all that the follower can have lost
+     * @param voters    up to where each has acknowledged committed entries
      */
-    record Receipt(long matched, long repair, long repairEnd) {
+    record Receipt(long matched, long repair, long repairEnd, Map<Uuid, Long> voters) {
     }
 
     /** A follower's reply to its leader. */

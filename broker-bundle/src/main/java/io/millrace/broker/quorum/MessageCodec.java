@@ -68,11 +68,12 @@ final class MessageCodec {
         });
         to.writeLong(message.term());
         switch (message) {
-            case Message.VoteRequest(_, Election election, long last, long lastTerm, Candidate candidate) -> {
+            case Message.VoteRequest(_, Election election, long last, long lastTerm, Candidate candidate, long receiverHad) -> {
                 to.writeByte(election.ordinal());
                 to.writeLong(last);
                 to.writeLong(lastTerm);
                 to.writeByte(candidate.ordinal());
+                to.writeLong(receiverHad);
             }
             case Message.Vote(_, Election election, boolean isGranted, boolean isIncomplete) -> {
                 to.writeByte(election.ordinal());
@@ -87,6 +88,7 @@ final class MessageCodec {
                     to.writeLong(receipt.matched());
                     to.writeLong(receipt.repair());
                     to.writeLong(receipt.repairEnd());
+                    Encoding.write(to, receipt.voters());
                 }
             }
             case Message.Appended(_, long round, boolean hasAll, long index, long indexTerm, long repair) -> {
@@ -124,10 +126,10 @@ final class MessageCodec {
         long term = from.getLong();
         return switch (type) {
             case 1 -> new Message.VoteRequest(term, election(from), from.getLong(), from.getLong(),
-                    from.hasRemaining() ? Encoding.value(Candidate.values(), from.get()) : Candidate.EARLIER_RELEASE);
+                    from.hasRemaining() ? Encoding.value(Candidate.values(), from.get()) : Candidate.EARLIER_RELEASE, from.hasRemaining() ? from.getLong() : 0);
             case 2 -> new Message.Vote(term, election(from), from.get() != 0, from.hasRemaining() && from.get() != 0);
             case 3 -> new Message.Append(term, from.getLong(), Encoding.stretch(from), from.getLong(),
-                    from.hasRemaining() ? new Receipt(from.getLong(), from.getLong(), from.getLong()) : null);
+                    from.hasRemaining() ? new Receipt(from.getLong(), from.getLong(), from.getLong(), Encoding.indexes(from)) : null);
             case 4 -> new Message.Appended(term, from.getLong(), from.get() != 0, from.getLong(), from.getLong(), from.hasRemaining() ? from.getLong() : 0);
             case 5 -> new Message.Piece(term, from.getLong(), from.getLong(), from.getLong(), Members.read(from), from.getInt(), from.getInt(), Encoding.bytes(from));
             case 6 -> new Message.Received(term, from.getLong(), from.getLong(), from.getInt());

@@ -70,6 +70,7 @@ public final class OfflineCopy {
             Members alone = new Members(List.of(self().voting(true)));
             Snapshot first = new Snapshot(log.last() + 1, term, alone, new Answers(Answers.MOST).before(state));
             Stretch nothing = new Stretch(first.index(), term, List.of());
+            new AcknowledgementFile(directory).delete();
             store.write(new Effects(store.ballot().voting(term, null), first, nothing, List.of()));
             store.write(new Effects(new Ballot(term, null), null, null, List.of()));
         }

@@ -40,6 +40,7 @@ final class Participant {
     private final Machine machine;
     private final Link link;
     private final Backing backing;
+    private final AcknowledgementFile acknowledgements;
     private final Proposals proposals = new Proposals(ThreadLocalRandom.current().nextLong());
     private final Answers answers = new Answers(Answers.MOST);
     private final Wishes wishes = new Wishes();
@@ -64,6 +65,7 @@ final class Participant {
         this.link = link;
         addresses.put(self.id(), self.address());
         this.backing = new Backing(self.id(), settings, new Rules());
+        this.acknowledgements = new AcknowledgementFile(folder);
         begin(store);
         restore();
         // The members are known before the quorum's thread has taken its first step.
@@ -73,7 +75,7 @@ final class Participant {
     private void begin(Store next) {
         store = next;
         RaftLog log = next.log(new Rules());
-        raft = new Raft(self, settings, new Rules(), new SplittableRandom(), next.ballot(), log, Math.min(applied, log.last()), now());
+        raft = new Raft(self, settings, new Rules(), new SplittableRandom(), next.ballot(), log, Math.min(applied, log.last()), acknowledgements.read(), now());
         if (log.members().find(self.id()).filter(known -> !known.address().equals(self.address())).isPresent()) {
             wishes.admit(self.voting(false), new CompletableFuture<>());
         }
@@ -160,6 +162,7 @@ final class Participant {
             effects = raft.effects(now());
         }
         show();
+        acknowledgements.update(raft.acknowledged());
         wishes.check(raft.log().membersAt(raft.committed()));
     }
 
@@ -270,7 +273,9 @@ final class Participant {
         boolean leading = raft.leadership().filter(leadership -> applied >= leadership.since()).isPresent();
         OptionalInt leader = raft.leader().map(member -> OptionalInt.of(member.node())).orElse(OptionalInt.empty());
         View before = view;
-        view = new View(leader, raft.term(), leading, raft.log().members().all().stream().map(this::current).toList(), progress());
+        // With a leader the log gets the new addresses, and what a member once said itself may be older than that.
+        view = new View(leader, raft.term(), leading, raft.log().members().all().stream()
+                .map(member -> leader.isEmpty() || leader.getAsInt() == member.node() ? current(member) : member).toList(), progress());
         if (raft.isIncomplete() != isIncomplete) {
             isIncomplete = raft.isIncomplete();
             if (isIncomplete) {
@@ -308,6 +313,7 @@ final class Participant {
 
     void close() {
         store.close();
+        acknowledgements.close();
         IllegalStateException closed = new IllegalStateException("the quorum is closed; whether it is or will be in force is unknown");
         proposals.fail(closed);
         wishes.fail(closed);

@@ -164,7 +164,7 @@ public final class Quorum implements AutoCloseable {
         return participant.isIncomplete();
     }
 
-    /** By the newest entry that this member has, at the addresses last heard of. Empty as long as nobody has admitted it. */
+    /** By the newest entry that this member has, and without a leader at the addresses last heard of. Empty as long as nobody has admitted it. */
     public List<Member> members() {
         return participant.view().members();
     }
@@ -180,6 +180,11 @@ public final class Quorum implements AutoCloseable {
      */
     public boolean isLeading() {
         return participant.isLeading();
+    }
+
+    /** Why this member has left the quorum for as long as the process runs; empty if it has not. */
+    public Optional<String> failure() {
+        return Optional.ofNullable(thread.failure()).map(cause -> cause instanceof IllegalStateException ? cause.getMessage() : cause.toString());
     }
 
     /** Rises with each election. */

@@ -32,11 +32,17 @@ final class QuorumThread implements AutoCloseable {
     private final Thread thread;
     private long nextReport;
     private volatile boolean isClosed;
+    private volatile Throwable failure;
 
     QuorumThread(Path folder, Participant participant) {
         this.folder = folder;
         this.participant = participant;
         this.thread = Thread.ofPlatform().name("quorum").daemon().start(this::run);
+    }
+
+    /** What ended the thread; null if nothing did. */
+    Throwable failure() {
+        return failure;
     }
 
     /** A message came. */
@@ -73,6 +79,7 @@ final class QuorumThread implements AutoCloseable {
             }
         } catch (RuntimeException | Error defect) {
             LOG.error("this node has left the metadata quorum of {} and leads nothing until it is restarted: {}", folder, defect.toString(), defect);
+            failure = defect;
             isClosed = true;
             participant.stepDown();
         } catch (InterruptedException ended) {

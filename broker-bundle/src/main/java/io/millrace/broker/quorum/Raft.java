@@ -6,11 +6,13 @@ import io.millrace.broker.quorum.Message.Election;
 import io.millrace.broker.quorum.Role.Campaign;
 import io.millrace.broker.quorum.Role.Following;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.apache.kafka.common.Uuid;
 
 /**
  * One member's part in the agreement on the log, after Ongaro's thesis "Consensus: Bridging Theory and Practice": elections with a trial before them (9.6),
@@ -35,6 +37,7 @@ final class Raft {
     private final RandomGenerator random;
     private final RaftLog log;
     private final List<Envelope> messages = new ArrayList<>();
+    private final Map<Uuid, Long> acknowledged = new HashMap<>();
     private Ballot ballot;
     private boolean isBallotNew;
     private long committed;
@@ -49,8 +52,11 @@ final class Raft {
     /** The log is complete again as soon as it is written. */
     private boolean isRepaired;
 
-    /** @param committed what is known to be, such as what was applied before; at least what is in the snapshot */
-    Raft(Member self, Settings settings, Rules rules, RandomGenerator random, Ballot ballot, RaftLog log, long committed, long now) {
+    /**
+     * @param committed what is known to be, such as what was applied before; at least what is in the snapshot
+     * @param known     what {@link #acknowledged} said at any time before
+     */
+    Raft(Member self, Settings settings, Rules rules, RandomGenerator random, Ballot ballot, RaftLog log, long committed, Map<Uuid, Long> known, long now) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
@@ -58,7 +64,8 @@ final class Raft {
         this.ballot = ballot;
         this.log = log;
         this.committed = Math.max(committed, log.snapshot().index());
-        if (ballot.isIncomplete() || log.end().isBefore(ballot.membership())) {
+        acknowledged.putAll(known);
+        if (ballot.isIncomplete() || log.end().isBefore(ballot.membership()) || rules.hasLost(acknowledgedBy(self), log)) {
             beginRepair();
         }
         // The process before this one may have answered a leader a moment ago.
@@ -81,7 +88,25 @@ final class Raft {
         return ballot.isIncomplete();
     }
 
+    /** Up to where each voter is known to have acknowledged committed entries. A shorter log of that voter is an older copy. */
+    Map<Uuid, Long> acknowledged() {
+        return Collections.unmodifiableMap(acknowledged);
+    }
+
+    private long acknowledgedBy(Member member) {
+        return acknowledged.getOrDefault(member.id(), 0L);
+    }
+
+    private void note(Map<Uuid, Long> voters) {
+        voters.forEach((voter, index) -> {
+            if (!voter.equals(self.id())) {
+                acknowledged.merge(voter, index, Math::max);
+            }
+        });
+    }
+
     private void beginRepair() {
+        acknowledged.remove(self.id());
         keep(ballot.incomplete(true));
         repair = random.nextLong() | 1;
         isRepaired = false;
@@ -94,6 +119,11 @@ final class Raft {
             repair = 0;
             keep(ballot.incomplete(false));
         }
+        if (!isIncomplete()) {
+            acknowledged.merge(self.id(), committed, Math::max);
+        }
+        leadership().ifPresent(leading -> note(leading.acknowledged()));
+        acknowledged.keySet().removeIf(id -> !id.equals(self.id()) && log.members().find(id).isEmpty());
         boolean othersVote = log.members().voters().stream().anyMatch(voter -> !voter.id().equals(self.id()));
         Position membership = othersVote ? new Position(log.term(log.membersSince()), log.membersSince()) : Position.NONE;
         if (!isIncomplete() || ballot.membership().isBefore(membership)) {
@@ -154,7 +184,8 @@ final class Raft {
         boolean isUnsure = election == Election.TRIAL && (isIncomplete() || rules.asksLearners(log.members()));
         for (Member asked : isUnsure ? log.members().all() : log.members().voters()) {
             if (!asked.id().equals(self.id())) {
-                send(asked, new Message.VoteRequest(campaign.term(), election, log.last(), log.lastTerm(), isUnsure ? Candidate.UNSURE : Candidate.SURE));
+                send(asked, new Message.VoteRequest(campaign.term(), election, log.last(), log.lastTerm(), isUnsure ? Candidate.UNSURE : Candidate.SURE,
+                        acknowledgedBy(asked)));
             }
         }
         count(campaign, now);
@@ -231,6 +262,10 @@ final class Raft {
 
     private void answer(Member from, Message.VoteRequest request, long now) {
         boolean isTrial = request.election() == Election.TRIAL;
+        if (!isIncomplete() && rules.hasLost(request.receiverHad(), log)) {
+            keep(ballot.having(new Position(log.lastTerm(), request.receiverHad())));
+            beginRepair();
+        }
         if (request.election() != Election.HANDOVER && (now < promisedUntil || hasLeaderBut(from, now))) {
             leadership().ifPresent(leading -> leading.greet(from, now));
             if (isTrial) {
@@ -239,7 +274,7 @@ final class Raft {
             return;
         }
         boolean isUpToDate = rules.isUpToDate(request.last(), request.lastTerm(), log) && rules.knowsMembers(new Position(request.lastTerm(), request.last()), ballot)
-                && !(isIncomplete() && request.candidate() == Candidate.EARLIER_RELEASE);
+                && request.last() >= acknowledgedBy(from) && !(isIncomplete() && request.candidate() == Candidate.EARLIER_RELEASE);
         if (isTrial) {
             if (request.candidate() == Candidate.UNSURE && request.last() < log.last() && log.term(request.last()) == request.lastTerm()) {
                 send(from, new Message.Missing(term(), log.after(request.last(), log.last(), settings.pieceSize())));
@@ -290,12 +325,15 @@ final class Raft {
         campaigns = 0;
         role = new Following(leader, now, patience(now), null);
         Stretch stretch = append.stretch();
-        if (!isIncomplete() && append.receipt() != null && rules.hasLost(append.receipt(), log)) {
+        if (!isIncomplete() && append.receipt() != null && rules.hasLost(append.receipt().matched(), log)) {
             // An older copy of the directory may have forgotten its vote in this term, and any change of members.
             keep(ballot.voting(term(), leader.id()).having(new Position(term(), append.receipt().matched())));
             beginRepair();
         }
-        if (log.accept(stretch, committed)) {
+        if (append.receipt() != null) {
+            note(append.receipt().voters());
+        }
+        if (log.accept(stretch, Math.max(committed, acknowledgedBy(self)))) {
             isRepaired |= isIncomplete() && rules.isRepaired(append, repair, log);
             // What may follow here is not known to be the leader's.
             committed = Math.max(committed, Math.min(append.committed(), stretch.end()));

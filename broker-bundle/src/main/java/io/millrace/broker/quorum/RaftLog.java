@@ -123,7 +123,9 @@ final class RaftLog {
             }
             if (index <= last() && rules.conflict(term(index), entry.term())) {
                 if (index <= committed) {
-                    throw new IllegalStateException("entry " + index + " is committed with term " + term(index) + ", and a leader has another of term " + entry.term());
+                    throw new IllegalStateException("the leader's metadata lacks a change that this node knows to be committed (entry " + index + " of term " + term(index)
+                            + "; the leader's is of term " + entry.term() + "), as when a node was restored from a backup. To keep it, stop all nodes and run"
+                            + " 'millrace cluster recover' on this one; to give it up, run 'millrace cluster recover --rejoin' here");
                 }
                 cut(index - 1);
             }

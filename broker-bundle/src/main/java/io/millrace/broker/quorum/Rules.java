@@ -35,9 +35,9 @@ class Rules {
         return members.voters().size() == 1;
     }
 
-    /** Whether the leader has an acknowledgement for entries that the log lacks. */
-    boolean hasLost(Message.Receipt receipt, RaftLog log) {
-        return receipt.matched() > log.last();
+    /** @param acknowledged up to where another member knows that this one had its log */
+    boolean hasLost(long acknowledged, RaftLog log) {
+        return acknowledged > log.last();
     }
 
     /** Whether a log that has accepted these entries has all that it can have lost. */

@@ -1,6 +1,7 @@
 package io.millrace.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,6 +60,20 @@ class ProtocolVersionsTest {
             stream.write(bytes(FIRST_HELLO + "00630064"));
             assertThat(StandardCharsets.ISO_8859_1.decode(stream.read()).toString())
                     .contains("99 to 100", ProtocolVersions.SUPPORTED.toString(), "upgrade the older node");
+        }
+    }
+
+    @Test
+    void aCallerThatNeedsVersionTwoHangsUpOnAnEarlierRelease() throws Exception {
+        try (ServerSocketChannel server = ServerSocketChannel.open().bind(ANY_PORT)) {
+            InetSocketAddress address = (InetSocketAddress) server.getLocalAddress();
+            FutureTask<PeerStream> call = new FutureTask<>(() -> PeerServer.call(address, HELLO, Recognition.NONE, 2));
+            Thread.startVirtualThread(call);
+            try (PeerStream called = PeerStream.accepted(server.accept(), Recognition.NONE)) {
+                called.read();
+                called.write(bytes("0000"));
+                assertThatThrownBy(call::get).hasMessageContaining("1 to 1 and 2 to 2");
+            }
         }
     }
 

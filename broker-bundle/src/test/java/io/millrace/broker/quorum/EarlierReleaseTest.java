@@ -7,6 +7,7 @@ import io.millrace.broker.quorum.Message.Election;
 import io.millrace.broker.quorum.MessageCodec.Letter;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class EarlierReleaseTest {
             new Ballot(1, null).incomplete(true),
             new RaftLog(new Snapshot(1, 1, new Members(List.of(SELF, OTHER, THIRD)), new byte[0]),
                     new Stretch(1, 1, List.of()), new Rules()),
-            0, 0);
+            0, Map.of(), 0);
 
     /** As it arrives from a release that does not write the last bytes. */
     private static Message without(int lastBytes, Message message) {
@@ -40,8 +41,8 @@ class EarlierReleaseTest {
 
     @Test
     void aCandidateThatWouldCountTheVoteFullyDoesNotGetIt() {
-        Message request = new Message.VoteRequest(2, Election.REAL, 1, 1, Candidate.SURE);
-        assertThat(answerTo(without(1, request))).isEqualTo(new Message.Vote(2, Election.REAL, false, true));
+        Message request = new Message.VoteRequest(2, Election.REAL, 1, 1, Candidate.SURE, 0);
+        assertThat(answerTo(without(1 + Long.BYTES, request))).isEqualTo(new Message.Vote(2, Election.REAL, false, true));
         assertThat(answerTo(request)).isEqualTo(new Message.Vote(2, Election.REAL, true, true));
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -51,8 +52,8 @@ public class QuorumFuzzTest {
 
     private static List<Message> messages() {
         Stretch stretch = new Stretch(4, 2, List.of(Entry.leadership(3), new Entry(3, Entry.Kind.DATA, new byte[3]), Entry.of(3, new Members(List.of(SELF)))));
-        return List.of(new Message.VoteRequest(1, Message.Election.TRIAL, 2, 3, Message.Candidate.SURE), new Message.Vote(1, Message.Election.REAL, true, false),
-                new Message.Append(1, 2, stretch, 3, new Message.Receipt(4, 5, 6)), new Message.Missing(1, stretch), new Message.Demote(1),
+        return List.of(new Message.VoteRequest(1, Message.Election.TRIAL, 2, 3, Message.Candidate.SURE, 4), new Message.Vote(1, Message.Election.REAL, true, false),
+                new Message.Append(1, 2, stretch, 3, new Message.Receipt(4, 5, 6, Map.of(SELF.id(), 7L))), new Message.Missing(1, stretch), new Message.Demote(1),
                 new Message.Appended(1, 2, true, 3, 4, 5), new Message.Piece(1, 2, 3, 4, new Members(List.of(SELF)), 5, 0, new byte[5]), new Message.Received(1, 2, 3, 4),
                 new Message.TakeOver(1), new Message.Propose(new byte[20]), new Message.Admit(SELF), new Message.Remove(1));
     }

@@ -74,8 +74,8 @@ enum RaftDefect {
             }
 
             @Override
-            boolean hasLost(Message.Receipt receipt, RaftLog log) {
-                return defect != LOSS_NOT_NOTICED && super.hasLost(receipt, log);
+            boolean hasLost(long acknowledged, RaftLog log) {
+                return defect != LOSS_NOT_NOTICED && super.hasLost(acknowledged, log);
             }
 
             @Override

@@ -2,7 +2,9 @@ package io.millrace.broker.quorum;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import org.apache.kafka.common.Uuid;
 
 /** What a member finds when it starts again. */
 final class SimulatedDisk {
@@ -11,6 +13,8 @@ final class SimulatedDisk {
     private Ballot former = Ballot.NONE;
     private Snapshot snapshot = Snapshot.NONE;
     private Stretch log = Stretch.NONE;
+    /** Written now and then. */
+    Map<Uuid, Long> acknowledged = Map.of();
 
     static SimulatedDisk founded(Snapshot snapshot) {
         SimulatedDisk disk = new SimulatedDisk();
@@ -71,6 +75,7 @@ final class SimulatedDisk {
         former = copy.former;
         snapshot = copy.snapshot;
         log = copy.log;
+        acknowledged = copy.acknowledged;
     }
 
     /** The last entries are gone. @param isNoticed whether a damaged record is left of them, as after a flipped bit */

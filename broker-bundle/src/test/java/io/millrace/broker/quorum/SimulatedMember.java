@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
@@ -54,7 +55,7 @@ final class SimulatedMember {
             applied = log.snapshot().index();
             state = state(log.snapshot());
         }
-        raft = new Raft(self, cluster.settings, cluster.rules, cluster.random, disk.ballot(), log, applied, cluster.now());
+        raft = new Raft(self, cluster.settings, cluster.rules, cluster.random, disk.ballot(), log, applied, disk.acknowledged, cluster.now());
         wakeAt = Long.MAX_VALUE;
         cluster.trace(this, "starts with term %d, log %d to %d", raft.term(), log.snapshot().index(), log.last());
         in(0, this::step);
@@ -216,6 +217,9 @@ final class SimulatedMember {
             effects.messages().forEach(envelope -> cluster.send(this, envelope));
         }
         apply();
+        if (cluster.random.nextInt(20) == 0) {
+            disk.acknowledged = Map.copyOf(raft.acknowledged());
+        }
         if (effects.isToBeWritten() || !effects.messages().isEmpty()) {
             step();
         } else if (raft.deadline() < wakeAt || wakeAt <= cluster.now()) {

@@ -1,0 +1,77 @@
+package io.millrace.broker.quorum;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps {@link Raft#acknowledged} across restarts. It only helps to notice restored backups, and an older or missing
+ * file is never wrong, so it is written in the background, without a sync, and failures are ignored. Thread-safe.
+ */
+final class AcknowledgementFile {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AcknowledgementFile.class);
+    private static final long DELAY_MILLIS = 500;
+
+    private final Path file;
+    private volatile Map<Uuid, Long> newest = Map.of();
+    /** Guarded by the monitor. */
+    private Map<Uuid, Long> written = Map.of();
+    private boolean closed;
+
+    AcknowledgementFile(Path directory) {
+        this.file = directory.resolve("acknowledged");
+    }
+
+    Map<Uuid, Long> read() {
+        try {
+            byte[] content = Frame.next(ByteBuffer.wrap(Files.readAllBytes(file)));
+            return content == null ? Map.of() : Encoding.indexes(ByteBuffer.wrap(content));
+        } catch (IOException | BufferUnderflowException unusable) {
+            LOG.debug("{} is not used: {}", file, unusable.toString());
+            return Map.of();
+        }
+    }
+
+    /** By one thread; does not block. */
+    void update(Map<Uuid, Long> now) {
+        if (!now.equals(newest)) {
+            newest = Map.copyOf(now);
+            CompletableFuture.delayedExecutor(DELAY_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+                    .execute(this::write);
+        }
+    }
+
+    private synchronized void write() {
+        Map<Uuid, Long> next = newest;
+        if (closed || next.equals(written)) {
+            return;
+        }
+        try {
+            Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+            Files.write(temporary, Frame.of(Encoding.bytes(to -> Encoding.write(to, next))).array());
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            written = next;
+        } catch (IOException failed) {
+            LOG.debug("{} is not written: {}", file, failed.toString());
+        }
+    }
+
+    void delete() throws IOException {
+        Files.deleteIfExists(file);
+    }
+
+    synchronized void close() {
+        write();
+        closed = true;
+    }
+}
