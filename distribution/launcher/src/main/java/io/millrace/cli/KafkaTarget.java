@@ -82,15 +82,17 @@ final class KafkaTarget {
 
     /** After {@link #settings}: the topics of a node that runs on an external Kafka, which treats them like any others. */
     Set<String> unmarkedInternalTopics() throws IOException {
-        if (cluster == null && !isBrokerNamed && node.url().isEmpty() && node.target().find().isPresent()) {
-            try {
-                cluster = NodeCluster.of(node.rest());
-            } catch (IOException _) {
-                // A secured node of another system user. Only the built-in broker is secured that way, and it marks its topics.
-                return Set.of();
-            }
+        NodeCluster known = cluster != null || isBrokerNamed || node.url().isPresent() ? cluster : localCluster();
+        return known == null ? Set.of() : known.unmarkedInternalTopics(node.rest());
+    }
+
+    /** @return null if no node runs on this machine, or its REST API is closed to this system user */
+    private NodeCluster localCluster() {
+        try {
+            return node.target().find().isPresent() ? NodeCluster.of(node.rest()) : null;
+        } catch (IOException _) {
+            return null;
         }
-        return cluster == null ? Set.of() : cluster.unmarkedInternalTopics(node.rest());
     }
 
     /**
@@ -133,7 +135,8 @@ final class KafkaTarget {
     private Map<String, String> login(Address server) throws IOException {
         boolean isByUrl = node.url().isPresent() && (!isBrokerNamed || node.isNamed());
         KafkaLogin login = node.kafkaLogin(isByUrl || !isBrokerNamed && node.target().find().isEmpty());
-        if (!login.isGiven()) {
+        // An external Kafka has its own users, and must not be sent the password of the REST API.
+        if (!login.isGiven() || cluster != null && cluster.isExternal()) {
             return Map.of();
         }
         boolean expectsTls = !isByUrl || login.authority() != null || node.url().orElseThrow().startsWith("https://");
@@ -156,6 +159,10 @@ final class KafkaTarget {
         }
         Path file = started.get().etc().orElseGet(() -> Distribution.home().resolve("etc")).resolve(Secure.CLIENT_FILE);
         if (!Files.isReadable(file)) {
+            // A Connect worker's file can put a login on REST alone.
+            if (localCluster() instanceof NodeCluster local && local.isExternal()) {
+                return Map.of();
+            }
             throw new IOException("clients of the platform on " + node.target().data() + " log in; say how with --client-config, a properties file as 'millrace secure' makes it");
         }
         return file(file);
