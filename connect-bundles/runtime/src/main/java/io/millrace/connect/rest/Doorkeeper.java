@@ -52,7 +52,8 @@ public final class Doorkeeper implements HttpResource, HealthCheck {
 
     /** The runtime starts here: calls wait for it. */
     public void starting() {
-        enter(Stage.starting());
+        // Calls that are waiting already go on waiting.
+        stage.updateAndGet(now -> now.decided().getCount() > 0 ? now : Stage.starting());
     }
 
     /** From here on calls are answered by the resource. */

@@ -30,6 +30,7 @@ class DoorkeeperTest {
         while (caller.getState() != Thread.State.TIMED_WAITING) {
             Thread.onSpinWait();
         }
+        doorkeeper.starting();
         assertThat(doorkeeper.handle(get("health")).status()).as("a probe does not wait").isEqualTo(503);
         doorkeeper.open(new HttpResource() {
             @Override
