@@ -1,0 +1,137 @@
+package io.millrace.itest;
+
+import static io.millrace.itest.SecuredNode.ADMIN;
+import static io.millrace.itest.SecuredNode.ANONYMOUS;
+
+import io.millrace.itest.AccessRow.Who;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/** Sends every {@link AccessRow} as every kind of user, and tells who was served or refused against the table. */
+final class AccessTable {
+
+    static final String NOBODY = "nobody";
+    static final String READER = "reader";
+    static final String MONITOR = "monitor";
+
+    /** The REST proxy's version 3 has the status of each record in the body. */
+    private static final Pattern REFUSED_IN_BODY = Pattern.compile("\"error_code\":403");
+    private static final Pattern NO_ROUTE = Pattern.compile("nothing is served at|HTTP 404 Not Found");
+    private static final String RECORD = "\"confidential-record\"";
+
+    /** An authorizer setting, and what a user without ACLs may do under it. */
+    enum Setting {
+        DEFAULT("allow.everyone.if.no.acl.found=false", EnumSet.of(Who.PUBLIC, Who.LOGIN)),
+        NO_AUTHORIZER("authorizer.class.name=", EnumSet.allOf(Who.class)),
+        /** Only the reader's topic and groups have ACLs. */
+        ALLOW_IF_NO_ACL("allow.everyone.if.no.acl.found=true", EnumSet.of(Who.PUBLIC, Who.LOGIN, Who.DESCRIBE, Who.ADMIN));
+
+        private final String option;
+        private final Set<Who> ofEveryUser;
+
+        Setting(String option, Set<Who> ofEveryUser) {
+            this.option = option;
+            this.ofEveryUser = ofEveryUser;
+        }
+
+        String option() {
+            return option;
+        }
+    }
+
+    private final SecuredNode node;
+    private final Setting setting;
+    private final Map<String, String> names = new HashMap<>(Map.of("topic", "orders", "group", "billing", "0", "0",
+            "instance", "instance", "absent", "absent", "connector", "absent", "class", "JdbcSinkConnector",
+            "page", "login.html", "setting", "retention.ms", "sha256", "0".repeat(64)));
+
+    /** Creates the users, the topic and the group that the table is about. */
+    AccessTable(SecuredNode node, Setting setting) throws Exception {
+        this.node = node;
+        this.setting = setting;
+        node.addUser(NOBODY, "");
+        node.addUser(MONITOR, "");
+        node.addUser(READER, setting == Setting.NO_AUTHORIZER ? "" : ", \"read\": [\"orders\"]");
+        try (Admin admin = node.admin()) {
+            names.put("cluster", admin.describeCluster().clusterId().get());
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+            admin.alterConsumerGroupOffsets("billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0))).all().get();
+            if (setting == Setting.DEFAULT) {
+                admin.createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                        new AccessControlEntry("User:" + MONITOR, "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW)))).all().get();
+            }
+        }
+        node.succeed("POST", "/topics/orders", "{\"records\": [{\"value\": " + RECORD + "}]}");
+    }
+
+    /** The row's target, for a connector other than the absent one. */
+    String target(AccessRow row, String connector) {
+        Map<String, String> all = new HashMap<>(names);
+        all.put("connector", connector);
+        return row.target(all);
+    }
+
+    /** @param responses gets every response's body. Afterwards the topic and the group are gone. */
+    List<String> violations(List<String> responses) throws Exception {
+        List<String> violations = new ArrayList<>();
+        for (AccessRow row : AccessRow.all()) {
+            // The administrator comes last, since those requests take effect.
+            for (String user : List.of(ANONYMOUS, NOBODY, MONITOR, READER, ADMIN)) {
+                HttpResponse<String> response = node.send(user, row.method(), row.target(names), row.body());
+                responses.add(response.body());
+                if (!isRight(row, user, response)) {
+                    violations.add("%s %s as %s: %d %.200s".formatted(row.method(), row.template(), user,
+                            response.statusCode(), response.body()));
+                }
+            }
+        }
+        return violations;
+    }
+
+    private boolean isRight(AccessRow row, String user, HttpResponse<String> response) {
+        int status = response.statusCode();
+        String body = response.body();
+        if (!may(user, Who.READ) && showsRecord(body)) {
+            return false;
+        }
+        boolean isRefused = status == 401 || status == 403 || REFUSED_IN_BODY.matcher(body).find();
+        if (!may(user, row.who())) {
+            return user.equals(ANONYMOUS) ? status == 401 : isRefused && status != 401;
+        }
+        return !isRefused && status != 405 && !NO_ROUTE.matcher(body).find();
+    }
+
+    private static boolean showsRecord(String body) {
+        return body.contains(RECORD.replace("\"", ""))
+                || body.contains(Base64.getEncoder().encodeToString(RECORD.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private boolean may(String user, Who who) {
+        return switch (user) {
+            case ANONYMOUS -> who == Who.PUBLIC;
+            case ADMIN -> true;
+            case READER -> who == Who.READ || setting.ofEveryUser.contains(who);
+            case MONITOR -> who == Who.DESCRIBE || setting.ofEveryUser.contains(who);
+            default -> setting.ofEveryUser.contains(who);
+        };
+    }
+}

@@ -1,0 +1,158 @@
+package io.millrace.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.kafka.clients.admin.Admin;
+
+/** A node as {@code millrace start --secure} makes it, and an HTTPS client that logs in as any of its users. */
+final class SecuredNode implements AutoCloseable {
+
+    /** In place of a user: no login. */
+    static final String ANONYMOUS = "anonymous";
+    static final String ADMIN = "admin";
+
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    private final Path directory;
+    private final int kafkaPort = Millrace.freePort();
+    private final int httpPort = Millrace.freePort();
+    private final Properties administrator = new Properties();
+    private HttpClient http;
+
+    private SecuredNode(Path directory) {
+        this.directory = directory;
+    }
+
+    /** @param directory has {@code etc} and {@code data}, or gets them */
+    static SecuredNode start(Path directory, Map<String, String> environment, String... options) throws Exception {
+        SecuredNode node = new SecuredNode(directory);
+        try {
+            node.launch(environment, options);
+            return node;
+        } catch (Exception | AssertionError failure) {
+            node.close();
+            throw failure;
+        }
+    }
+
+    private void launch(Map<String, String> environment, String... options) throws Exception {
+        List<String> command = new ArrayList<>(List.of("start", "--secure", "--background",
+                "--data", file("data").toString(), "--etc", file("etc").toString(),
+                "--listen", "127.0.0.1:" + kafkaPort, "--http", "127.0.0.1:" + httpPort));
+        command.addAll(List.of(options));
+        Result started = Millrace.commandWith(environment, LIMIT, command.toArray(String[]::new));
+        assertThat(started.exitCode()).as(started.output()).isZero();
+        try (InputStream settings = Files.newInputStream(file("etc/tls/admin.properties"))) {
+            administrator.load(settings);
+        }
+        administrator.put("bootstrap.servers", "127.0.0.1:" + kafkaPort);
+        connectFrom("127.0.0.1");
+        for (String path : List.of("/health", "/jobs", "/brokers")) {
+            await(path, () -> send(ADMIN, "GET", path, "").statusCode() == 200);
+        }
+    }
+
+    /** @param address a loopback address from which the following requests come */
+    void connectFrom(String address) throws IOException, GeneralSecurityException {
+        if (http != null) {
+            http.shutdownNow();
+        }
+        http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(trustingItsAuthority())
+                .localAddress(InetAddress.ofLiteral(address)).build();
+    }
+
+    private SSLContext trustingItsAuthority() throws IOException, GeneralSecurityException {
+        KeyStore trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
+        try (InputStream certificate = Files.newInputStream(file("etc/tls/ca.crt"))) {
+            trusted.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(certificate));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(trusted);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
+    }
+
+    Path file(String relative) {
+        return directory.resolve(relative);
+    }
+
+    Admin admin() {
+        return Admin.create(administrator);
+    }
+
+    String password(String user) {
+        return user.equals(ADMIN) ? administrator.getProperty("sasl.jaas.config").replaceAll(".*password=\"(.*)\";", "$1")
+                : "password-of-" + user;
+    }
+
+    /** @param grants further fields of the request, each after a comma */
+    void addUser(String user, String grants) throws IOException, InterruptedException {
+        succeed("PUT", "/users/" + user, "{\"password\": \"" + password(user) + "\"" + grants + "}");
+    }
+
+    /** @return the body of an administrator's request that must succeed */
+    String succeed(String method, String target, String body) throws IOException, InterruptedException {
+        HttpResponse<String> response = send(ADMIN, method, target, body);
+        assertThat(response.statusCode()).as("%s %s: %s", method, target, response.body()).isBetween(200, 204);
+        return response.body();
+    }
+
+    HttpResponse<String> send(String user, String method, String target, String body)
+            throws IOException, InterruptedException {
+        String type = target.startsWith("/topics/") ? "application/vnd.kafka.json.v2+json"
+                : target.startsWith("/consumers/") ? "application/vnd.kafka.v2+json" : "application/json";
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + httpPort + target))
+                .timeout(LIMIT).header("Content-Type", type).method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (!user.equals(ANONYMOUS)) {
+            byte[] login = (user + ":" + password(user)).getBytes(StandardCharsets.UTF_8);
+            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+        }
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    void await(String what, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        while (!condition.call()) {
+            if (System.nanoTime() > deadline) {
+                throw new AssertionError("gave up waiting for " + what + ":\n" + Files.readString(file("data/logs/millrace.log")));
+            }
+            Pause.aMoment();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (http != null) {
+            http.shutdownNow();
+        }
+        try {
+            Millrace.command(LIMIT, "stop", "--data", file("data").toString());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
