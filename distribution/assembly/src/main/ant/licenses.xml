@@ -48,8 +48,8 @@
     <extract to="commons-NOTICE.txt" jars="demo/lib/commons-*.jar lib/maven/commons-*.jar"/>
     <extract to="felix-NOTICE.txt" jars="lib/org.apache.felix.*.jar system/*/org.apache.felix.*.jar"/>
     <extract to="httpcomponents-NOTICE.txt" jars="lib/maven/http*.jar"/>
-    <extract to="jackson-LICENSE.txt" jars="system/*/jackson-datatype-*.jar" entries="META-INF/LICENSE"/>
-    <extract to="jackson-NOTICE.txt" jars="system/*/jackson-*.jar" sourceJars="jackson-*.jar"/>
+    <extract to="jackson-LICENSE.txt" jars="system/*/jackson-datatype-*.jar lib/jackson-dataformat-*.jar" entries="META-INF/LICENSE"/>
+    <extract to="jackson-NOTICE.txt" jars="system/*/jackson-*.jar lib/jackson-dataformat-*.jar" sourceJars="jackson-*.jar"/>
     <extract to="jackson-core-parts-LICENSE.txt" jars="lib/jackson-core-*.jar" entries="META-INF/.*-LICENSE"/>
     <extract to="maven-NOTICE.txt" jars="lib/maven/maven-*.jar" sourceJars="maven-*.jar"/>
     <extract to="ongres-LICENSE.txt" jars="demo/lib/postgresql-*.jar" entries=".*/com.ongres.*/LICENSE"/>
