@@ -47,7 +47,9 @@ public final class StatusSummary {
         List<Map<?, ?>> lagging = objects(status.get("lagging"));
         if (!lagging.isEmpty()) {
             lines.add("lagging:");
-            lagging.stream().limit(LAGGING_SHOWN).forEach(partition -> lines.add("  " + partition.get("topic") + " " + partition.get("partition")
+            // Users look for their own topics, and internal ones would fill the list.
+            lagging.stream().sorted(Comparator.comparing(partition -> text(partition, "topic").matches("__.*|connect-(configs|offsets|status)")))
+                    .limit(LAGGING_SHOWN).forEach(partition -> lines.add("  " + partition.get("topic") + " " + partition.get("partition")
                     + "  leader=" + partition.get("leader") + "  " + partition.get("not_in_sync") + " not in sync"));
             if (lagging.size() > LAGGING_SHOWN) {
                 lines.add("  and more; see --all");
