@@ -48,6 +48,7 @@ final class CallSites {
 
     static {
         statically("java/lang/System", "exit", "(I)V");
+        statically("javax/security/auth/Subject", "getSubject", "(Ljava/security/AccessControlContext;)Ljavax/security/auth/Subject;");
         on("java/lang/Runtime", "exit", "(I)V");
         on("java/lang/Runtime", "halt", "(I)V");
         on("java/lang/Runtime", "addShutdownHook", "(Ljava/lang/Thread;)V");

@@ -3,6 +3,7 @@ package io.millrace.kernel.guard;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import javax.security.auth.Subject;
 import org.osgi.framework.BundleReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,5 +86,11 @@ public final class PluginGuard {
     private static StackWalker.StackFrame caller() {
         return CALLERS.walk(frames -> frames.skip(2).filter(frame -> frame.getDeclaringClass().getClassLoader() instanceof BundleReference).findFirst())
                 .orElseGet(() -> CALLERS.walk(frames -> frames.skip(2).findFirst().orElseThrow()));
+    }
+
+    /** Replaces {@code Subject.getSubject}, which always throws since JDK 24. Hadoop up to 3.4.2 calls it for the current subject. */
+    @SuppressWarnings("removal") // The parameter is that of the replaced method.
+    public static Subject getSubject(java.security.AccessControlContext context) {
+        return Subject.current();
     }
 }
