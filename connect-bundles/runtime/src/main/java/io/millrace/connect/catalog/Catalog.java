@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 /** The classes that connectors may name now: those of the plugins that are here, and the stock. Thread-safe. */
 public final class Catalog {
@@ -97,6 +98,12 @@ public final class Catalog {
     public List<String> versions(Set<Kind> kinds, String name) {
         return meant(kinds, name).stream().map(this::comparable).map(PluginVersion::new).distinct().sorted(Comparator.reverseOrder())
                 .map(PluginVersion::toString).toList();
+    }
+
+    /** The plugin whose class loader matches; a current version comes before one that is installed beside it. */
+    public Optional<Plugin> plugin(Predicate<ClassLoader> wanted) {
+        List<Plugin> matching = plugins.stream().filter(plugin -> wanted.test(plugin.classLoader())).toList();
+        return matching.stream().filter(Plugin::current).findFirst().or(() -> matching.stream().findFirst());
     }
 
     /** All versions of the one class that is meant. */

@@ -19,6 +19,7 @@ record ConnectorHealth(Collection<HostedConnector> connectors) implements Health
             for (TaskRunner.Status task : status.tasks()) {
                 State state = state(task);
                 findings.add(new Finding("task", task.id().toString(), state, state == State.OK ? "" : Readiness.of(task, now).reason()));
+                task.counters().warnings().forEach(warning -> findings.add(new Finding("warning", task.id().toString(), State.OK, warning)));
             }
         }
         return findings;

@@ -15,7 +15,8 @@ public record Readiness(String reason) {
 
     static Readiness of(TaskRunner.Status task, long nowMs) {
         return switch (task.state()) {
-            case RUNNING -> task.delay().isEmpty() ? READY : new Readiness("its connector asks to be called again: " + task.delay());
+            case RUNNING -> task.delay().isEmpty() ? READY : new Readiness(task.delay().equals(TaskRunner.UNPROVEN) ? task.delay() + ": " + Traces.reason(task.trace())
+                    : "its connector asks to be called again: " + task.delay());
             case PAUSED -> new Readiness("paused; resume the connector");
             case STOPPED -> new Readiness("stopped; resume the connector");
             case UNASSIGNED, RESTARTING -> new Readiness("starting for " + Math.max(0, nowMs - task.sinceMs()) + " ms"

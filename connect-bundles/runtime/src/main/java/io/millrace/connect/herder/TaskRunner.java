@@ -23,13 +23,16 @@ final class TaskRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
     private static final Duration GRACE = Duration.ofMillis(100);
     private static final Duration INTERRUPT_LIMIT = Duration.ofSeconds(1);
+    /** After this time without a failure, a restarted task that has nothing to deliver counts as healthy. */
+    private static final Duration PROBATION = Duration.ofSeconds(15);
+    static final String UNPROVEN = "nothing was delivered since it failed and was restarted";
     /** So many limits more has a plugin that is in its {@code stop()}: interrupted there, it may leave a transaction open in a database. */
     private static final int LIMITS_TO_CLEAN_UP = 2;
 
     /**
      * @param sinceMs  when it came into this state
      * @param restarts how often it was started again since it was made
-     * @param delay    why its connector asks to be called again with the same records, or empty
+     * @param delay    why its connector asks to be called again with the same records, or {@link #UNPROVEN}, or empty
      * @param worker   the node that it runs on; null for this one
      */
     record Status(TaskId id, RunState state, long sinceMs, String version, String trace, boolean progressed, int restarts, long restartAtMs, String delay,
@@ -60,6 +63,7 @@ final class TaskRunner {
     private volatile boolean progressed;
     private volatile int restarts;
     private volatile long restartAtMs;
+    private volatile long deliveredAtFailure;
     private boolean paused;
 
     /**
@@ -95,7 +99,14 @@ final class TaskRunner {
 
     Status status() {
         RunState seen = state == RunState.RUNNING && isPaused() ? RunState.PAUSED : state;
-        return new Status(setup.id(), seen, sinceMs, version, trace, progressed, restarts, restartAtMs, delay, setup.counters().snapshot());
+        return new Status(setup.id(), seen, sinceMs, version, trace, progressed, restarts, restartAtMs, delay.isEmpty() ? unproven() : delay, setup.counters().snapshot());
+    }
+
+    /** A task that fails on the same record after every restart must not look healthy in between. */
+    private String unproven() {
+        boolean proven = restarts == 0 || state != RunState.RUNNING || setup.counters().delivered() > deliveredAtFailure
+                || System.currentTimeMillis() - sinceMs >= PROBATION.toMillis();
+        return proven ? "" : UNPROVEN;
     }
 
     TaskCounters counters() {
@@ -166,6 +177,7 @@ final class TaskRunner {
         Thread.interrupted();
         setup.counters().taskFailed(failure, Traces.brief(failure));
         trace = Traces.of(failure);
+        deliveredAtFailure = setup.counters().delivered();
         progressed = false;
         delay = "";
         restartAtMs = pauseMs < 0 ? 0 : System.currentTimeMillis() + pauseMs;

@@ -45,6 +45,9 @@ final class Statuses {
         if (!task.trace().isEmpty()) {
             json.put("trace", task.trace());
         }
+        if (!task.counters().warnings().isEmpty()) {
+            json.put("warnings", task.counters().warnings());
+        }
         return json;
     }
 

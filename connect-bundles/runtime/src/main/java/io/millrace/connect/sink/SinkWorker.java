@@ -3,6 +3,7 @@ package io.millrace.connect.sink;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.connect.pipeline.Pipeline;
 import io.millrace.connect.task.PluginMeters;
+import io.millrace.connect.task.TaskHooks;
 import io.millrace.connect.task.TaskSetup;
 import io.millrace.connect.task.WorkerTask;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public final class SinkWorker implements WorkerTask {
 
     // The rest belongs to the task's thread.
     private SinkTask task;
+    private TaskHooks hooks;
     private SinkContext context;
     private SinkBatch batch;
     private SinkOffsets offsets;
@@ -68,6 +70,9 @@ public final class SinkWorker implements WorkerTask {
                 task = (SinkTask) setup.taskClass().getDeclaredConstructor().newInstance();
                 context = new SinkContext(setup.settings(), consumer, recordErrors, meters.metrics());
                 assignment = new Assignment(consumer, task, context, offsets, batch, this::hold);
+                hooks = new TaskHooks(setup, task);
+                hooks.offerPlugins();
+                hooks.offerPartitionCounts(topic -> consumer.partitionsFor(topic).size());
                 task.initialize(context);
                 task.start(setup.settings());
                 SinkGroup.join(consumer, setup.config(), assignment);
@@ -83,6 +88,7 @@ public final class SinkWorker implements WorkerTask {
     private void work(Pipeline<SinkRecord> pipeline, RecordErrors errors, UnreadPartitions unread, Progress progress) throws Exception {
         long patience = 0;
         while (!stopping) {
+            hooks.refreshWarnings();
             applyPause();
             poll(pipeline, patience);
             assignment.check();

@@ -1,5 +1,6 @@
 package io.millrace.connect.source;
 
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -14,6 +15,16 @@ final class ProducerDefaults {
 
     /** To be called in the scope of the task's plugin. */
     static Map<String, Object> of(Class<?> task) {
+        Map<String, Object> defaults = new HashMap<>(batching(task));
+        int largest = LargeRecords.limitOf(task);
+        if (largest > 0) {
+            defaults.put("max.request.size", largest);
+            defaults.put("buffer.memory", (long) largest);
+        }
+        return defaults;
+    }
+
+    private static Map<String, Object> batching(Class<?> task) {
         try {
             return Map.of("linger.ms", LINGER_MS, "batch.size", (Integer) task.getMethod(BATCH_SIZE).invoke(null));
         } catch (NoSuchMethodException | NoClassDefFoundError _) {

@@ -87,7 +87,7 @@ final class SentRecords {
     }
 
     private Future<RecordMetadata> sent(ProducerRecord<byte[], byte[]> converted) {
-        return producer.send(converted, transactional && errors.areTolerated() ? told(converted) : sending);
+        return producer.send(converted, transactional && errors.areTolerated() || LargeRecords.isLarge(converted) ? told(converted) : sending);
     }
 
     private Callback told(ProducerRecord<byte[], byte[]> converted) {
@@ -101,7 +101,11 @@ final class SentRecords {
     /** The failure of a record, which the producer itself only names to whom it sends it. Null if there is none yet. */
     KafkaException failure() {
         Failure failed = first.get();
-        return failed == null ? null : new ConnectException(task + ": a record could not be written: " + failed.reason.getMessage(), failed.reason);
+        if (failed == null) {
+            return null;
+        }
+        String advice = failed.converted != null && failed.reason instanceof RecordTooLargeException ? LargeRecords.advice(failed.converted.topic()) : "";
+        return new ConnectException(task + ": a record could not be written: " + failed.reason.getMessage() + advice, failed.reason);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.millrace.connect.pipeline.Pipeline;
 import io.millrace.connect.source.OutgoingBatch.End;
 import io.millrace.connect.task.Backoff;
 import io.millrace.connect.task.PluginMeters;
+import io.millrace.connect.task.TaskHooks;
 import io.millrace.connect.task.TaskSetup;
 import io.millrace.connect.task.WorkerTask;
 import java.time.Duration;
@@ -50,6 +51,7 @@ public final class SourceWorker implements WorkerTask {
     private volatile boolean paused;
     // Set by the polling thread, read by the one that calls stopPlugin.
     private volatile SourceTask task;
+    private TaskHooks hooks;
 
     public SourceWorker(TaskSetup setup, boolean paused) {
         this.setup = setup;
@@ -69,6 +71,8 @@ public final class SourceWorker implements WorkerTask {
             }
             task = (SourceTask) setup.taskClass().getDeclaredConstructor().newInstance();
             try {
+                hooks = new TaskHooks(setup, task);
+                hooks.offerPlugins();
                 task.initialize(new Context(meters.metrics()));
                 task.start(setup.settings());
                 progress.running(task.version());
@@ -163,6 +167,7 @@ public final class SourceWorker implements WorkerTask {
                 awaitResume();
                 continue;
             }
+            hooks.refreshWarnings();
             long before = System.nanoTime();
             List<SourceRecord> records;
             try {

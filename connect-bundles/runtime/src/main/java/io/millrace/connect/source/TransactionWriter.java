@@ -35,6 +35,7 @@ final class TransactionWriter {
     private final boolean perMark;
     private final long intervalMs;
     private final TopicCreation topics;
+    private final LargeRecords large;
 
     private final SentRecords sent;
     private final ReachedOffsets offsets = new ReachedOffsets();
@@ -57,6 +58,7 @@ final class TransactionWriter {
         this.intervalMs = boundary.equals("interval") ? setup.config().transactionIntervalMs(setup.options().flushIntervalMs()) : -1;
         this.sent = new SentRecords(setup.id(), producer, new SourceErrors(setup), transactional, hears(task));
         this.topics = new TopicCreation(setup);
+        this.large = new LargeRecords(setup, task.getClass(), producer);
     }
 
     /** Most tasks leave {@code commitRecord} as it is, empty; nothing is kept for them that was sent. */
@@ -129,6 +131,9 @@ final class TransactionWriter {
             ProducerRecord<byte[], byte[]> converted = outgoing.converted();
             if (converted != null && topics.ensure(converted.topic())) {
                 setup.topics().accept(converted.topic());
+            }
+            if (converted != null) {
+                large.admit(converted);
             }
             sent.send(outgoing.source(), converted);
             offsets.reached(outgoing.source().sourcePartition(), outgoing.source().sourceOffset());

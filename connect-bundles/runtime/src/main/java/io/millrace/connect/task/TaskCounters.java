@@ -1,6 +1,7 @@
 package io.millrace.connect.task;
 
 import io.millrace.api.metrics.Distribution;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -30,6 +31,7 @@ public final class TaskCounters {
     private volatile int partitions;
     private volatile long lag = -1;
     private volatile String lastError = "";
+    private volatile List<String> warnings = List.of();
 
     /** Records came from the plugin (source) or from Kafka (sink). */
     public void took(long ofRecords) {
@@ -118,10 +120,16 @@ public final class TaskCounters {
     }
 
     /** @param lag -1 where it is not known */
-    public record Snapshot(long records, long bytes, long batches, long commits, long skipped, long errors, long lastCommitMs, long lag, String lastError) {}
+    public record Snapshot(long records, long bytes, long batches, long commits, long skipped, long errors, long lastCommitMs, long lag, String lastError,
+            List<String> warnings) {
+
+        public Snapshot(long records, long bytes, long batches, long commits, long skipped, long errors, long lastCommitMs, long lag, String lastError) {
+            this(records, bytes, batches, commits, skipped, errors, lastCommitMs, lag, lastError, List.of());
+        }
+    }
 
     public Snapshot snapshot() {
-        return new Snapshot(records.sum(), bytes.sum(), batches.sum(), commits.sum(), skipped.sum(), errors.sum(), lastCommitMs, lag, lastError);
+        return new Snapshot(records.sum(), bytes.sum(), batches.sum(), commits.sum(), skipped.sum(), errors.sum(), lastCommitMs, lag, lastError, warnings);
     }
 
     public long taken() {
@@ -199,5 +207,14 @@ public final class TaskCounters {
 
     public Distribution batchSizes() {
         return batchSizes;
+    }
+
+    /** What the task wants its operator to know although it runs. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    void warnings(List<String> current) {
+        warnings = current;
     }
 }

@@ -35,4 +35,10 @@ class ReadinessTest {
         assertThat(Traces.reason(new RuntimeException(new SecurityException("permission denied"))))
                 .isEqualTo("java.lang.RuntimeException: java.lang.SecurityException: permission denied");
     }
+
+    @Test
+    void aRestartedTaskThatHasDeliveredNothingYetIsNotReadyAndNamesItsFailure() {
+        Readiness readiness = Readiness.of(task(RunState.RUNNING, "x.Failure: broken\n\tat x", 1, 0, TaskRunner.UNPROVEN), 5_000);
+        assertThat(readiness.reason()).isEqualTo("nothing was delivered since it failed and was restarted: x.Failure: broken");
+    }
 }

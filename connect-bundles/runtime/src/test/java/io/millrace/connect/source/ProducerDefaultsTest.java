@@ -30,4 +30,16 @@ class ProducerDefaultsTest {
     void aMethodOfAnotherFormIsNamedWithTheRightOne() {
         assertThatThrownBy(() -> ProducerDefaults.of(Mistaken.class)).hasMessageContainingAll("Mistaken", "public static int producerBatchSize()");
     }
+
+    public static final class Rows {
+        public static int largestRecordBytes() {
+            return 5_000_000;
+        }
+    }
+
+    @Test
+    void onlyATaskThatDeclaresLargeRecordsMaySendThem() {
+        assertThat(ProducerDefaults.of(Rows.class)).containsEntry("max.request.size", 5_000_000);
+        assertThat(ProducerDefaults.of(Busy.class)).doesNotContainKey("max.request.size");
+    }
 }

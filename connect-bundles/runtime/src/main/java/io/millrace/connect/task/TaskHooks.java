@@ -1,0 +1,84 @@
+package io.millrace.connect.task;
+
+import io.millrace.connect.catalog.Provided;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Optional methods of a task class that Kafka Connect has no call for. They are found by name and use JDK types only, so the class also runs in Kafka Connect:
+ *
+ * <ul>
+ *   <li>{@code List<String> taskWarnings()}: what the operator should know although the task runs. Must return quickly.
+ *   <li>{@code void usePlugins(Function<Predicate<ClassLoader>, ClassLoader>)}, before the start: the function returns the loader of the first plugin that matches,
+ *       or null. The task then counts as a user of that plugin, and is handed over when the plugin is updated.
+ *   <li>{@code void usePartitionCounts(ToIntFunction<String>)}, before a sink's start: partitions by topic, on the task's thread only.
+ * </ul>
+ *
+ * <p>For the task's thread.
+ */
+public final class TaskHooks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TaskHooks.class);
+    private static final long WARNINGS_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final TaskSetup setup;
+    private final Object task;
+    private final Method warnings;
+    private long askedNanos = System.nanoTime() - WARNINGS_INTERVAL_NANOS;
+
+    public TaskHooks(TaskSetup setup, Object task) {
+        this.setup = setup;
+        this.task = task;
+        this.warnings = method("taskWarnings");
+    }
+
+    public void offerPlugins() {
+        Function<Predicate<ClassLoader>, ClassLoader> finder = wanted -> setup.catalog().plugin(wanted).map(plugin -> {
+            setup.uses().accept(new Provided(plugin, setup.taskClass().getName()));
+            return plugin.classLoader();
+        }).orElse(null);
+        call(method("usePlugins", Function.class), finder);
+    }
+
+    public void offerPartitionCounts(ToIntFunction<String> counts) {
+        call(method("usePartitionCounts", ToIntFunction.class), counts);
+    }
+
+    /** Copies the task's warnings into its status and logs the new ones, at most once a second. */
+    public void refreshWarnings() {
+        if (warnings == null || System.nanoTime() - askedNanos < WARNINGS_INTERVAL_NANOS) {
+            return;
+        }
+        askedNanos = System.nanoTime();
+        List<String> current = call(warnings) instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
+        List<String> known = setup.counters().warnings();
+        if (!current.equals(known)) {
+            current.stream().filter(warning -> !known.contains(warning)).forEach(warning -> LOG.warn("task {}: {}", setup.id(), warning));
+            setup.counters().warnings(current);
+        }
+    }
+
+    private Method method(String name, Class<?>... parameters) {
+        try {
+            return task.getClass().getMethod(name, parameters);
+        } catch (NoSuchMethodException | NoClassDefFoundError _) {
+            // The latter if any public method names a class that the plugin can do without.
+            return null;
+        }
+    }
+
+    private Object call(Method method, Object... arguments) {
+        try {
+            return method == null ? null : method.invoke(task, arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new ConnectException(task.getClass().getName() + "." + method.getName() + " failed: " + (e.getCause() == null ? e : e.getCause()), e);
+        }
+    }
+}
