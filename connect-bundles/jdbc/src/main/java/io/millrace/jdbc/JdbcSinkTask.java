@@ -1,8 +1,13 @@
 package io.millrace.jdbc;
 
+import io.millrace.jdbc.driver.DriverPlugins;
 import io.millrace.jdbc.sink.Writing;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -12,10 +17,12 @@ import org.apache.kafka.connect.sink.SinkTask;
 public final class JdbcSinkTask extends SinkTask {
 
     private Writing writing;
+    private DriverPlugins drivers = DriverPlugins.NONE;
+    private ToIntFunction<String> partitionCounts = this::assignedPartitions;
 
     @Override
     public void start(Map<String, String> properties) {
-        writing = new Writing(properties, context, Topics::id);
+        writing = new Writing(properties, context, Topics::id, drivers, partitionCounts);
     }
 
     @Override
@@ -50,5 +57,25 @@ public final class JdbcSinkTask extends SinkTask {
     @Override
     public String version() {
         return Database.version();
+    }
+
+    /** Millrace looks for this by its name, and calls it before the start. */
+    public void usePlugins(Function<Predicate<ClassLoader>, ClassLoader> finder) {
+        drivers = new DriverPlugins(finder);
+    }
+
+    /** Millrace looks for this by its name, and calls it before the start. */
+    public void usePartitionCounts(ToIntFunction<String> counts) {
+        partitionCounts = counts;
+    }
+
+    /** The best that another runtime can tell. */
+    private int assignedPartitions(String topic) {
+        return context.assignment().stream().filter(partition -> partition.topic().equals(topic)).mapToInt(partition -> partition.partition() + 1).max().orElse(1);
+    }
+
+    /** Millrace looks for this by its name, and shows them in the task's status. */
+    public List<String> taskWarnings() {
+        return writing.warnings();
     }
 }

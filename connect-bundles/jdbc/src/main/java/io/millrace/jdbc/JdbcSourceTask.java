@@ -1,9 +1,12 @@
 package io.millrace.jdbc;
 
+import io.millrace.jdbc.driver.DriverPlugins;
 import io.millrace.jdbc.source.Reading;
 import io.millrace.jdbc.source.SourceConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
@@ -11,10 +14,11 @@ import org.apache.kafka.connect.source.SourceTask;
 public final class JdbcSourceTask extends SourceTask {
 
     private Reading reading;
+    private DriverPlugins drivers = DriverPlugins.NONE;
 
     @Override
     public void start(Map<String, String> properties) {
-        reading = new Reading(properties, new SourceConnections(new SourceConfig(properties)), context.offsetStorageReader()::offset);
+        reading = new Reading(properties, new SourceConnections(new SourceConfig(properties), drivers), context.offsetStorageReader()::offset);
     }
 
     @Override
@@ -42,5 +46,15 @@ public final class JdbcSourceTask extends SourceTask {
     @Override
     public String version() {
         return Database.version();
+    }
+
+    /** Millrace looks for this by its name, and calls it before the start. */
+    public void usePlugins(Function<Predicate<ClassLoader>, ClassLoader> finder) {
+        drivers = new DriverPlugins(finder);
+    }
+
+    /** Millrace looks for this by its name: a row may be far larger than Kafka's default limit. */
+    public static int largestRecordBytes() {
+        return 64 << 20;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.jdbc;
 
+import io.millrace.jdbc.driver.DriverPlugins;
 import io.millrace.jdbc.driver.Endpoint;
 import io.millrace.jdbc.source.Connections;
 import io.millrace.jdbc.source.PostgresSession;
@@ -17,8 +18,14 @@ final class SourceConnections implements Connections {
             "tinyInt1isBit", "false", "useServerPrepStmts", "true", "yearIsDateType", "false", "zeroDateTimeBehavior", "CONVERT_TO_NULL");
 
     private final Endpoint endpoint;
+    private final DriverPlugins drivers;
 
     SourceConnections(SourceConfig config) {
+        this(config, DriverPlugins.NONE);
+    }
+
+    SourceConnections(SourceConfig config, DriverPlugins drivers) {
+        this.drivers = drivers;
         endpoint = new Endpoint(SourceConfig.URL, config.url(), config.user(), config.password());
     }
 
@@ -34,7 +41,7 @@ final class SourceConnections implements Connections {
     @Override
     public Connection open() throws SQLException {
         boolean mysql = endpoint.isOf("mysql", "mariadb");
-        Connection connection = endpoint.connect(endpoint.isPostgres() ? PostgresSession.PROPERTIES : mysql ? MYSQL : Map.of());
+        Connection connection = endpoint.connect(endpoint.isPostgres() ? PostgresSession.PROPERTIES : mysql ? MYSQL : Map.of(), drivers);
         try {
             if (endpoint.isPostgres()) {
                 PostgresSession.prepare(connection);

@@ -101,6 +101,15 @@ class OtherDatabasesTest {
         }
     }
 
+    @Test
+    void rowsOfOneTimeArePagedByABinaryKey() throws Exception {
+        execute("CREATE TABLE orders (id binary(16) PRIMARY KEY, n bigint NOT NULL, at timestamp(6) with time zone NOT NULL)",
+                "INSERT INTO orders SELECT hash('MD5', cast(x AS varchar)), x, timestamp with time zone '2026-01-01 00:00:00+02:00' FROM system_range(1, 60)");
+        try (SourceFixture source = new SourceFixture(DATABASE, "mode", "timestamp", "timestamp.column.name", "at", "batch.max.rows", "10", "commit.delay.interval.ms", "0")) {
+            assertThat(source.valuesWithRestarts(60, "N")).doesNotHaveDuplicates().hasSize(60);
+        }
+    }
+
     private void execute(String... statements) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (String sql : statements) {

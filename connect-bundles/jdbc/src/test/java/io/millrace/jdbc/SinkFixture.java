@@ -33,6 +33,7 @@ final class SinkFixture implements BeforeEachCallback, AfterEachCallback {
     private Server server;
     private String database;
     private long offset;
+    private int partitions = 1;
 
     /** The server of the whole run, which JUnit closes in the end. */
     private record Server(EmbeddedPostgres postgres, Path folder) implements AutoCloseable {
@@ -107,6 +108,7 @@ final class SinkFixture implements BeforeEachCallback, AfterEachCallback {
         JdbcSinkTask task = new JdbcSinkTask();
         task.initialize((SinkTaskContext) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SinkTaskContext.class},
                 (_, method, _) -> method.getName().equals("errantRecordReporter") ? reporter : null));
+        task.usePartitionCounts(_ -> partitions);
         task.start(properties(more));
         tasks.add(task);
         return task;
@@ -170,5 +172,10 @@ final class SinkFixture implements BeforeEachCallback, AfterEachCallback {
             }
         }
         return rows;
+    }
+
+    /** How many partitions every topic has. */
+    void partitions(int count) {
+        partitions = count;
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.jdbc.driver;
 import java.sql.Driver;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
@@ -23,16 +24,9 @@ final class Drivers {
      */
     static Driver forUrl(String url, String shown) throws SQLException {
         for (ClassLoader loader : loaders()) {
-            for (ServiceLoader.Provider<Driver> provider : ServiceLoader.load(Driver.class, loader).stream().toList()) {
-                try {
-                    Driver driver = provider.get();
-                    if (driver.acceptsURL(url)) {
-                        return driver;
-                    }
-                } catch (ServiceConfigurationError _) {
-                    // It cannot run here, and another may.
-                    continue;
-                }
+            Driver driver = in(loader, url);
+            if (driver != null) {
+                return driver;
             }
         }
         throw new SQLException("there is no driver for " + shown + MissingDriver.mend(url));
@@ -50,5 +44,23 @@ final class Drivers {
             }
         }
         return loaders;
+    }
+
+    /** @return null if the loader has no driver for the URL */
+    static Driver in(ClassLoader loader, String url) {
+        for (Iterator<Driver> drivers = ServiceLoader.load(Driver.class, loader).iterator(); ; ) {
+            try {
+                if (!drivers.hasNext()) {
+                    return null;
+                }
+                Driver driver = drivers.next();
+                if (driver.acceptsURL(url)) {
+                    return driver;
+                }
+            } catch (ServiceConfigurationError | SQLException _) {
+                // One driver that cannot be loaded must not hide the others.
+                continue;
+            }
+        }
     }
 }

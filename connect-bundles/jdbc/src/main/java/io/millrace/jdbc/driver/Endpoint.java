@@ -66,6 +66,11 @@ public final class Endpoint {
      * @throws SQLException also if there is no driver, naming the one that is missing
      */
     public Connection connect(Map<String, String> defaults) throws SQLException {
+        return connect(defaults, DriverPlugins.NONE);
+    }
+
+    /** The same for a task. */
+    public Connection connect(Map<String, String> defaults, DriverPlugins plugins) throws SQLException {
         Properties properties = new Properties();
         if (!user.isEmpty()) {
             properties.setProperty("user", user);
@@ -83,7 +88,7 @@ public final class Endpoint {
                 properties.setProperty(name, value);
             }
         });
-        return Drivers.forUrl(url, address()).connect(url, properties);
+        return plugins.driver(url, address()).connect(url, properties);
     }
 
     /** Whether the address begins with one of these, behind {@code jdbc:}. */

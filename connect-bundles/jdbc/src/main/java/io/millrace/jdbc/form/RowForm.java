@@ -6,10 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.connect.data.ConnectSchema;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -32,10 +35,14 @@ public final class RowForm {
     private static final Set<String> UNCLEAR = Set.of("io.debezium.time.Date", "io.debezium.time.MicroTime", "io.debezium.time.MicroTimestamp", "io.debezium.data.Bits",
             "org.apache.kafka.connect.data.Decimal", "io.debezium.data.VariableScaleDecimal");
 
+    private final String topic;
+    private final List<String> keys;
     private final List<ColumnForm> columns;
     private final Schema value;
     private final Schema key;
     private final String types;
+    /** By column index, for rows with null in a NOT NULL column. Threads that read ahead share it. */
+    private final Map<Integer, RowForm> relaxed = new ConcurrentHashMap<>();
 
     /**
      * A row.
@@ -50,6 +57,8 @@ public final class RowForm {
      * @param keys  columns that identify a row; empty if there are none
      */
     public RowForm(String topic, List<ColumnForm> columns, List<String> keys) {
+        this.topic = topic;
+        this.keys = List.copyOf(keys);
         this.columns = List.copyOf(columns);
         SchemaBuilder row = SchemaBuilder.struct().name(topic + ".Value");
         StringBuilder header = new StringBuilder();
@@ -90,6 +99,9 @@ public final class RowForm {
                 append(values, columns.get(i).name(), exact.text());
                 read = exact.nearest();
             }
+            if (read == null && !columns.get(i).schema().isOptional()) {
+                return relaxed.computeIfAbsent(i, this::withOptional).read(row);
+            }
             struct.put(value.fields().get(i), read);
             bytes += bytes(read);
         }
@@ -101,6 +113,17 @@ public final class RowForm {
             headers.addString(VALUES, values.toString());
         }
         return new Converted(key == null ? null : identity(struct), struct, headers, bytes + values.length());
+    }
+
+    /** A zero date of MySQL is read as null even from a NOT NULL column. Only the records that have one get an optional field. */
+    private RowForm withOptional(int index) {
+        ColumnForm column = columns.get(index);
+        Schema schema = column.schema();
+        List<ColumnForm> changed = new ArrayList<>(columns);
+        changed.set(index, new ColumnForm(column.name(), new ConnectSchema(schema.type(), true, null, schema.name(), schema.version(), schema.doc(), schema.parameters(),
+                schema.type() == Schema.Type.STRUCT ? schema.fields() : null, schema.type() == Schema.Type.MAP ? schema.keySchema() : null,
+                schema.type() == Schema.Type.MAP || schema.type() == Schema.Type.ARRAY ? schema.valueSchema() : null), column.value()));
+        return new RowForm(topic, changed, keys);
     }
 
     private static long bytes(Object value) {

@@ -6,9 +6,9 @@ import java.math.RoundingMode;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -69,9 +69,8 @@ public final class StandardForms {
             });
             case Types.TIME -> new Form(named(SchemaBuilder.int64(), "MicroTime"), StandardForms::microseconds);
             case Types.TIMESTAMP -> new Form(named(SchemaBuilder.int64(), "MicroTimestamp"), (row, number) -> {
-                // What the column shows, whatever the machine's time zone makes of it.
-                Timestamp time = row.getTimestamp(number);
-                return time == null ? null : time.toLocalDateTime().toEpochSecond(ZoneOffset.UTC) * 1_000_000 + time.getNanos() / 1000;
+                LocalDateTime time = WallClock.read(row, number);
+                return time == null ? null : time.toEpochSecond(ZoneOffset.UTC) * 1_000_000 + time.getNano() / 1000;
             });
             case Types.TIMESTAMP_WITH_TIMEZONE -> new Form(named(SchemaBuilder.string(), "ZonedTimestamp"), (row, number) -> {
                 OffsetDateTime time = row.getObject(number, OffsetDateTime.class);
@@ -82,20 +81,16 @@ public final class StandardForms {
     }
 
     private static Long microseconds(ResultSet row, int column) throws SQLException {
-        try {
+        // MySQL's may be negative or longer than a day, which a LocalTime wraps around.
+        Matcher parts = TIME.matcher(String.valueOf(row.getString(column)));
+        if (!parts.matches()) {
             LocalTime time = row.getObject(column, LocalTime.class);
             return time == null ? null : time.toNanoOfDay() / 1000;
-        } catch (SQLException e) {
-            // MySQL's may have more than a day, or less than nothing.
-            Matcher parts = TIME.matcher(String.valueOf(row.getString(column)));
-            if (!parts.matches()) {
-                throw e;
-            }
-            long seconds = Long.parseLong(parts.group(2)) * 3_600 + Long.parseLong(parts.group(3)) * 60 + Long.parseLong(parts.group(4));
-            String fraction = parts.group(5) == null ? "" : parts.group(5);
-            long micros = seconds * 1_000_000 + Long.parseLong((fraction + "000000").substring(0, 6));
-            return parts.group(1).isEmpty() ? micros : -micros;
         }
+        long seconds = Long.parseLong(parts.group(2)) * 3_600 + Long.parseLong(parts.group(3)) * 60 + Long.parseLong(parts.group(4));
+        String fraction = parts.group(5) == null ? "" : parts.group(5);
+        long micros = seconds * 1_000_000 + Long.parseLong((fraction + "000000").substring(0, 6));
+        return parts.group(1).isEmpty() ? micros : -micros;
     }
 
     /** As from a capture: the lowest bits come first. */

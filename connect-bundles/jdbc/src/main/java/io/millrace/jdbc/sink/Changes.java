@@ -26,6 +26,7 @@ final class Changes {
     private final Tables tables;
     private final InsertMode mode;
     private final Unavailable unavailable;
+    private final Truncations truncations;
     private final Map<Form, Shape> shapes = new HashMap<>();
 
     /** What rows of one shape have in common. */
@@ -46,7 +47,8 @@ final class Changes {
         private Shape shape;
     }
 
-    Changes(SinkConfig config, Dialect dialect) {
+    Changes(SinkConfig config, Dialect dialect, Truncations truncations) {
+        this.truncations = truncations;
         this.dialect = dialect;
         this.tables = new Tables(config, dialect);
         this.mode = config.insertMode();
@@ -89,7 +91,7 @@ final class Changes {
                 refusals.add(row.record(), part.refusal, null);
             } else if (part.table != null) {
                 try {
-                    changes.add(Change.of(row, shape(row, part)));
+                    changes.add(Change.of(row, row.truncates() ? new Shape(dialect, part.table) : shape(row, part)));
                 } catch (DataException e) {
                     refusals.add(row.record(), e.getMessage(), e);
                 }
@@ -117,8 +119,14 @@ final class Changes {
             refuseSchemaAsField("key", record.key(), table);
             refuseSchemaAsField("value", record.value(), table);
             boolean change = Envelope.is(record) && (table == null || !Envelope.FIELDS.stream().allMatch(field -> table.column(field) != null));
-            SinkRecord plain = change ? Envelope.open(record) : record;
-            return plain == null ? null : reader.read(plain);
+            if (!change) {
+                return reader.read(record);
+            }
+            if (Envelope.truncates(record)) {
+                return truncations.read(record);
+            }
+            SinkRecord plain = Envelope.open(record);
+            return plain == null ? null : reader.read(plain).captured();
         } catch (RuntimeException e) {
             // Whatever a value causes counts for its record alone.
             refusals.add(record, e instanceof DataException ? e.getMessage() : "it cannot be read: " + e, e);
@@ -145,7 +153,8 @@ final class Changes {
             } catch (DataException e) {
                 part.refusal = e.getMessage();
             }
-        } else if (!written.isEmpty() && tables.isTooNarrow(part.table, written)) {
+        }
+        if (part.table != null && !written.isEmpty() && tables.isTooNarrow(part.table, written)) {
             part.table = tables.widened(session.connection(), topic, part.table, written);
             // They know the columns' types of before.
             shapes.clear();

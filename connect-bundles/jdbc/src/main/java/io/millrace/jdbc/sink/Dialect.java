@@ -56,6 +56,16 @@ interface Dialect {
         return List.of();
     }
 
+    /** @return the statement after which the column accepts null; null if the database has none */
+    default String allowNull(Connection connection, Table table, String column) throws SQLException {
+        return "ALTER TABLE " + table.name() + " ALTER COLUMN " + TableName.quote(column) + " DROP NOT NULL";
+    }
+
+    /** @return the statement that deletes all rows of the table */
+    default String deleteAll(Connection connection, Table table) throws SQLException {
+        return "DELETE FROM " + table.name();
+    }
+
     /** How rows of a shape are written. */
     RowWriter writer(Shape shape);
 

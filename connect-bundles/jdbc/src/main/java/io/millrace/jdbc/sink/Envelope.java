@@ -25,6 +25,11 @@ final class Envelope {
         };
     }
 
+    /** @param change a record that {@link #is} one */
+    static boolean truncates(SinkRecord change) {
+        return "t".equals(change.value() instanceof Struct struct ? struct.get("op") : ((Map<?, ?>) change.value()).get("op"));
+    }
+
     private static boolean isOf(Schema schema) {
         Field source = schema.field("source");
         Field after = schema.field("after");

@@ -14,6 +14,10 @@ import java.util.regex.Pattern;
  */
 record Limit(String type, int length, int scale) {
 
+    private static final Pattern TIME = Pattern.compile("time(\\(\\d\\))? without time zone");
+    /** MySQL's {@code TIME} may be negative or longer than a day. */
+    private static final Pattern DURATION = Pattern.compile("(?!24:00:00(\\.0*)?$)(-\\d+|2[4-9]|[3-9]\\d|\\d{3}):\\d\\d:\\d\\d(\\.\\d+)?");
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
     private static final Pattern DECLARED = Pattern.compile("(smallint|integer|bigint|real)|(numeric|character varying)\\((\\d+)(?:,(-?\\d+))?\\)");
 
     /**
@@ -21,6 +25,9 @@ record Limit(String type, int length, int scale) {
      * @return null if the column takes whatever there is of its kind
      */
     static Limit of(String declared) {
+        if (TIME.matcher(declared).matches()) {
+            return new Limit("time", 0, 0);
+        }
         Matcher parts = DECLARED.matcher(declared);
         if (!parts.matches()) {
             return null;
@@ -36,6 +43,7 @@ record Limit(String type, int length, int scale) {
             case "integer" -> wider(value, Integer.MIN_VALUE, Integer.MAX_VALUE);
             case "bigint" -> wider(value, Long.MIN_VALUE, Long.MAX_VALUE);
             case "real" -> value instanceof Double number && (float) (double) number != number && !Float.toString((float) (double) number).equals(number.toString()) ? "double precision" : null;
+            case "time" -> value instanceof String text && DURATION.matcher(text).matches() ? "interval" : null;
             case "numeric" -> value instanceof BigDecimal number && !fits(number) ? "numeric" : null;
             default -> value instanceof String text && text.length() > length && text.codePointCount(0, text.length()) > length ? "text" : null;
         };
@@ -53,5 +61,13 @@ record Limit(String type, int length, int scale) {
 
     private boolean fits(BigDecimal number) {
         return number.setScale(scale, RoundingMode.DOWN).compareTo(number) == 0 && number.precision() - number.scale() <= length - scale;
+    }
+
+    /** @return the type that an integer column needs for a captured text, because the source's column is wider or has another type now; null if it fits */
+    String retyped(String text) {
+        if (!type.equals("smallint") && !type.equals("integer") && !type.equals("bigint")) {
+            return null;
+        }
+        return NUMBER.matcher(text).matches() ? wider(new BigDecimal(text)) : "text";
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.jdbc.sink;
 
+import io.millrace.jdbc.type.MysqlBytes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** MySQL and MariaDB, in a session that quotes names as the standard has it and refuses what it would cut. */
@@ -22,6 +25,8 @@ final class MysqlDialect extends StandardDialect {
     private static final Set<Integer> CODES_OF_RECORDS = Set.of(1048, 1062, 1264, 1265, 1292, 1364, 1366, 1406, 1411, 1451, 1452, 1644, 3140, 3819, 4025);
     private static final int KEY_LETTERS = 768;
     private static final String BITS = "bit varying";
+    private static final Pattern SPATIAL = Pattern.compile("geometry|geom(etry)?collection|(multi)?(point|linestring|polygon)");
+    private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"]|\"\")*+)\"");
 
     private MysqlDialect(Connection connection, ZoneId zone, StandardTypes types) throws SQLException {
         super(connection, zone, types);
@@ -66,10 +71,11 @@ final class MysqlDialect extends StandardDialect {
     }
 
     /** @return the first column of the first row, or nothing */
-    private static String ask(Connection connection, String sql, String schema, String table) throws SQLException {
+    private static String ask(Connection connection, String sql, String... parameters) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(sql)) {
-            query.setString(1, schema);
-            query.setString(2, table);
+            for (int i = 0; i < parameters.length; i++) {
+                query.setString(i + 1, parameters[i]);
+            }
             try (ResultSet row = query.executeQuery()) {
                 return row.next() ? String.valueOf(row.getString(1)) : "";
             }
@@ -79,6 +85,12 @@ final class MysqlDialect extends StandardDialect {
     @Override
     String typeOf(int jdbcType, String given, int size) {
         String name = given.toLowerCase(Locale.ROOT);
+        if (SPATIAL.matcher(name).matches()) {
+            return MysqlBytes.GEOMETRY;
+        }
+        if (name.equals("vector")) {
+            return MysqlBytes.VECTOR;
+        }
         if (name.startsWith("bit") && size > 1) {
             return BITS;
         }
@@ -110,10 +122,44 @@ final class MysqlDialect extends StandardDialect {
 
     @Override
     public String untransactional(Connection connection, Table table) throws SQLException {
-        String[] parts = table.name().substring(1, table.name().length() - 1).split("\"\\.\"", 2);
         String engine = ask(connection, "SELECT t.ENGINE FROM information_schema.TABLES t JOIN information_schema.ENGINES e ON e.ENGINE = t.ENGINE "
                 + "WHERE t.TABLE_SCHEMA = ? AND t.TABLE_NAME = ? AND e.TRANSACTIONS <> 'YES'",
-                parts.length == 2 ? parts[0] : connection.getCatalog(), parts[parts.length - 1].replace("\"\"", "\""));
+                place(connection, table));
         return engine.isEmpty() ? null : "ALTER TABLE " + table.name().replace('"', '`') + " ENGINE=InnoDB";
+    }
+
+    /** @return the table's database and name */
+    private static String[] place(Connection connection, Table table) throws SQLException {
+        List<String> parts = QUOTED.matcher(table.name()).results().map(part -> part.group(1).replace("\"\"", "\"")).toList();
+        return new String[] {parts.size() == 2 ? parts.getFirst() : connection.getCatalog(), parts.getLast()};
+    }
+
+    @Override
+    String forDriver(String sql) {
+        return withBackticks(sql);
+    }
+
+    /** The drivers take double quotes for a string in which a backslash escapes the quote, and would look for parameters in the wrong places. */
+    static String withBackticks(String sql) {
+        return QUOTED.matcher(sql).replaceAll(name -> Matcher.quoteReplacement("`" + name.group(1).replace("\"\"", "\"").replace("`", "``") + "`"));
+    }
+
+    @Override
+    public String create(TableName name, Map<String, String> columns, List<String> key) {
+        return withBackticks(super.create(name, columns, key));
+    }
+
+    @Override
+    public List<String> add(Table table, Map<String, String> columns) {
+        return super.add(table, columns).stream().map(MysqlDialect::withBackticks).toList();
+    }
+
+    /** The column has to be declared again in full. */
+    @Override
+    public String allowNull(Connection connection, Table table, String column) throws SQLException {
+        String[] place = place(connection, table);
+        String type = ask(connection, "SELECT CONCAT(COLUMN_TYPE, COALESCE(CONCAT(' COLLATE ', COLLATION_NAME), '')) FROM information_schema.COLUMNS"
+                + " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND COLUMN_NAME = ?", place[0], place[1], column);
+        return type.isEmpty() ? null : withBackticks("ALTER TABLE " + table.name() + " MODIFY " + TableName.quote(column)) + " " + type + " NULL";
     }
 }

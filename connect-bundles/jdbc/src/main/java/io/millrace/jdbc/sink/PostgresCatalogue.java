@@ -45,13 +45,14 @@ final class PostgresCatalogue {
         // The catalogue's newer columns are read as JSON, where a server that does not have them yet answers null.
         try (PreparedStatement query = connection.prepareStatement("""
                 SELECT c.relkind IN ('r', 'p'), EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal AND tgenabled <> 'D')
-                    OR row_security_active(c.oid) OR c.relhasrules
+                    OR row_security_active(c.oid) OR c.relhasrules,
+                    EXISTS (SELECT FROM pg_rewrite WHERE ev_class = c.oid AND ev_type IN ('2', '3') AND ev_enabled IN ('O', 'A'))
                 FROM pg_class c WHERE c.oid = to_regclass(?)""")) {
             query.setString(1, table);
             try (ResultSet row = query.executeQuery()) {
                 boolean found = row.next();
                 boolean known = found && row.getBoolean(1);
-                rules = TableRules.empty(!known || row.getBoolean(2), known);
+                rules = TableRules.empty(!known || row.getBoolean(2), known, found && row.getBoolean(3));
             }
         }
         readColumns(connection, table, rules);

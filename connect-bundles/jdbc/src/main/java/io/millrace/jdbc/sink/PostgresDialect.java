@@ -108,4 +108,15 @@ final class PostgresDialect implements Dialect {
             statement.execute("SET CONSTRAINTS ALL DEFERRED");
         }
     }
+
+    /** Tables that inherit from it have topics of their own. */
+    @Override
+    public String deleteAll(Connection connection, Table table) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement("SELECT relkind = 'r' FROM pg_class WHERE oid = to_regclass(?)")) {
+            query.setString(1, table.name());
+            try (ResultSet row = query.executeQuery()) {
+                return "DELETE FROM " + (row.next() && row.getBoolean(1) ? "ONLY " : "") + table.name();
+            }
+        }
+    }
 }

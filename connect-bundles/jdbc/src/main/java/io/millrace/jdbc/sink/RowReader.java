@@ -19,6 +19,7 @@ final class RowReader {
     private final List<String> keyFields;
     private final Set<String> whitelist;
     private final boolean deletes;
+    private final String nulReplacement;
     private final RecordFields recordFields;
 
     RowReader(SinkConfig config, Unavailable unavailable) {
@@ -27,6 +28,7 @@ final class RowReader {
         this.keyFields = config.getList("pk.fields");
         this.whitelist = Set.copyOf(config.getList("fields.whitelist"));
         this.deletes = config.getBoolean("delete.enabled");
+        this.nulReplacement = config.getString(SinkConfig.NUL_REPLACEMENT);
     }
 
     /** @throws DataException saying what the record lacks */
@@ -87,7 +89,7 @@ final class RowReader {
             if (keyFields.size() != 1) {
                 throw new DataException("its key is a single value: name its column in pk.fields");
             }
-            return Map.of(keyFields.getFirst(), key);
+            return withoutNul(Map.of(keyFields.getFirst(), key));
         }
         Map<String, Object> fields = fields(record, "key", key);
         if (keyFields.isEmpty()) {
@@ -108,6 +110,15 @@ final class RowReader {
         if (fields == null) {
             throw new DataException("its " + part + " is neither a struct nor a map; use a converter that yields fields");
         }
-        return fields;
+        return withoutNul(fields);
+    }
+
+    private Map<String, Object> withoutNul(Map<String, Object> fields) {
+        if (nulReplacement == null) {
+            return fields;
+        }
+        Map<String, Object> replaced = new LinkedHashMap<>(fields);
+        replaced.replaceAll((_, value) -> value instanceof String text ? text.replace("\0", nulReplacement) : value);
+        return replaced;
     }
 }

@@ -40,6 +40,11 @@ record Run(Shape shape, List<Change> changes) {
         Map<List<Object>, Place> lastOfKey = new HashMap<>();
         for (Change change : changes) {
             Shape shape = change.shape();
+            if (change.row().truncates()) {
+                // No later change may join a run that comes before it.
+                lastOfShape.clear();
+                lastOfKey.clear();
+            }
             Integer run = lastOfShape.get(shape);
             Place met = change.key().isEmpty() ? null : lastOfKey.get(change.key());
             boolean joins = run != null && shape.takesMany() && (run == runs.size() - 1 || shape.mayOvertake() && (met == null || met.run() <= run));

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,9 +17,14 @@ import org.apache.kafka.connect.data.Schema;
 final class Schemas {
 
     private final Dialect dialect;
+    private final boolean wholeRows;
+    private final Unavailable unavailable;
 
-    Schemas(Dialect dialect) {
+    /** @param wholeRows whether rows are inserted with all the fields of their records */
+    Schemas(Dialect dialect, boolean wholeRows, Unavailable unavailable) {
         this.dialect = dialect;
+        this.wholeRows = wholeRows;
+        this.unavailable = unavailable;
     }
 
     /** Makes the table for rows of one topic, with a column for each field of any of them whose type is known. */
@@ -28,16 +34,39 @@ final class Schemas {
     }
 
     boolean lacks(Table table, List<Row> rows) {
-        return !missing(rows, column -> table.column(column) != null, List.of()).isEmpty() || !narrow(table, rows).isEmpty();
+        return !missing(rows, column -> table.column(column) != null, List.of()).isEmpty() || !narrow(table, rows).isEmpty() || !abandoned(table, rows).isEmpty();
+    }
+
+    /** NOT NULL columns that the source has dropped or renamed: its captured rows no longer have them, so no insert could succeed. A trigger might fill them. */
+    private Set<String> abandoned(Table table, List<Row> rows) {
+        Set<String> abandoned = new LinkedHashSet<>();
+        Set<String> required = table.rules().required();
+        if (!wholeRows || table.rules().watched()) {
+            return abandoned;
+        }
+        for (Row row : rows) {
+            if (row.origin() == Row.Origin.CAPTURED && !row.columns().keySet().containsAll(required)) {
+                Set<String> absent = new HashSet<>(required);
+                row.columns().keySet().forEach(field -> absent.remove(table.column(dialect.kept(field))));
+                absent.removeIf(column -> table.rules().computed().contains(column)
+                        || table.rules().unique().size() == 1 && table.rules().unique().getFirst() != null && table.rules().unique().getFirst().contains(column));
+                abandoned.addAll(absent);
+            }
+        }
+        return abandoned;
     }
 
     /** Wider types for columns that have no room for what some of the rows have. */
-    private static Map<String, String> narrow(Table table, List<Row> rows) {
+    private Map<String, String> narrow(Table table, List<Row> rows) {
         Map<String, String> wider = new LinkedHashMap<>();
         for (Map.Entry<String, Limit> limit : table.limits().entrySet()) {
             Limit now = limit.getValue();
             for (Row row : rows) {
-                String type = now == null ? null : now.wider(row.columns().get(limit.getKey()));
+                Object value = row.columns().get(limit.getKey());
+                String type = now == null ? null : now.wider(value);
+                if (type == null && now != null && value instanceof String text && row.origin() == Row.Origin.CAPTURED && !unavailable.is(text)) {
+                    type = now.retyped(text);
+                }
                 if (type != null) {
                     wider.put(limit.getKey(), type);
                     now = Limit.of(type);
@@ -61,7 +90,15 @@ final class Schemas {
                 execute(connection, statement);
             }
         }
-        return !columns.isEmpty() || !wider.isEmpty();
+        boolean relaxed = false;
+        for (String column : abandoned(table, rows)) {
+            String statement = dialect.allowNull(connection, table, column);
+            if (statement != null) {
+                execute(connection, statement);
+                relaxed = true;
+            }
+        }
+        return !columns.isEmpty() || !wider.isEmpty() || relaxed;
     }
 
     /**

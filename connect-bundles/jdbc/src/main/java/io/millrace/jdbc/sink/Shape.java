@@ -43,7 +43,22 @@ final class Shape {
             throw new DataException("table " + table.name() + " has no primary key or unique index of the columns " + this.key
                     + ", which insert.mode=upsert needs; add it: ALTER TABLE " + table.name() + " ADD PRIMARY KEY (" + TableName.quote(this.key) + ")");
         }
+        if (!deletes && mode == InsertMode.UPSERT && table.rules().rewritten()) {
+            throw new DataException("table " + table.name() + " has rules for INSERT or UPDATE, with which PostgreSQL allows no upsert; remove them with DROP RULE");
+        }
         this.writer = dialect.writer(this);
+    }
+
+    /** Of a {@code TRUNCATE}. */
+    Shape(Dialect dialect, Table table) {
+        this.table = table;
+        this.mode = InsertMode.INSERT;
+        this.deletes = true;
+        this.fields = List.of();
+        this.columns = List.of();
+        this.key = List.of();
+        this.types = List.of();
+        this.writer = new Truncations.Writer(dialect, table);
     }
 
     private static String column(Dialect dialect, Table table, String field) {
@@ -89,7 +104,11 @@ final class Shape {
 
     /** What may help against a refusal with this SQLSTATE, or nothing. */
     String advice(String state) {
-        return mode == InsertMode.INSERT && "23505".equals(state) ? "; insert.mode=upsert replaces a row that is there" : "";
+        return switch (String.valueOf(state)) {
+            case "23505" -> mode == InsertMode.INSERT ? "; insert.mode=upsert replaces a row that is there" : "";
+            case "22021" -> "; if the text has the character U+0000, set " + SinkConfig.NUL_REPLACEMENT;
+            default -> "";
+        };
     }
 
     /** An update that has nothing but the key. */

@@ -24,6 +24,8 @@ public final class SinkConfig extends AbstractConfig {
     public static final String URL = "connection.url";
     public static final String DELIVERY = "delivery";
     static final String OFFSETS_TABLE = "offsets.table.name";
+    static final String TRUNCATE = "truncate.enabled";
+    static final String NUL_REPLACEMENT = "text.nul.replacement";
     /** The table that has the offsets, unless somebody calls it otherwise. */
     public static final String OFFSETS = "millrace_offsets";
     private static final String EXACTLY_ONCE = "exactly-once";
@@ -44,6 +46,8 @@ public final class SinkConfig extends AbstractConfig {
             .define("auto.create", Type.BOOLEAN, false, Importance.MEDIUM, "Create a missing table from the record's schema")
             .define("auto.evolve", Type.BOOLEAN, false, Importance.MEDIUM, "Add missing columns from the record's schema")
             .define("delete.enabled", Type.BOOLEAN, false, Importance.MEDIUM, "A record without a value deletes its row; needs pk.mode=record_key")
+            .define(TRUNCATE, Type.BOOLEAN, false, Importance.MEDIUM, "A captured TRUNCATE deletes all rows of the topic's table; the capture needs skipped.operations=none")
+            .define(NUL_REPLACEMENT, Type.STRING, null, Importance.LOW, "Replaces the character U+0000, which PostgreSQL cannot store, in texts; empty removes it")
             .define(Choice.option(DELIVERY, AUTO, List.of(AUTO, EXACTLY_ONCE, "at-least-once"), Importance.MEDIUM,
                     "exactly-once keeps the offsets in the database, in the transactions that write the rows; auto does so for insert.mode=insert, if the database lets it"))
             .define(OFFSETS_TABLE, Type.STRING, OFFSETS, new ConfigDef.NonEmptyString(), Importance.LOW,

@@ -99,4 +99,9 @@ final class SqliteDialect extends StandardDialect {
     public Fault faultOfDefinition(SQLException refused) {
         return (refused.getErrorCode() & 0xFF) == 1 ? Fault.RECORD : fault(refused);
     }
+
+    @Override
+    public String allowNull(Connection connection, Table table, String column) {
+        return null;
+    }
 }

@@ -151,8 +151,13 @@ class StandardDialect implements Dialect {
         return shape.key().stream().map(column -> TableName.quote(column) + " = ?").collect(Collectors.joining(" AND ", " WHERE ", ""));
     }
 
-    private static Command command(Shape shape, String sql, List<String> columns) {
-        return new Command(sql, columns.stream().mapToInt(shape.columns()::indexOf).toArray());
+    /** A statement with names in standard quotes, as the driver is to get it. */
+    String forDriver(String sql) {
+        return sql;
+    }
+
+    private Command command(Shape shape, String sql, List<String> columns) {
+        return new Command(forDriver(sql), columns.stream().mapToInt(shape.columns()::indexOf).toArray());
     }
 
     @Override

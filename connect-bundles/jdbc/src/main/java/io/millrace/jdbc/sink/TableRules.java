@@ -17,13 +17,18 @@ import java.util.Set;
  * @param unique    columns of each unique index; null stands for an expression, a condition or an exclusion
  * @param watched   whether triggers see each row, or the rows go to a view or a foreign table, whose rules are not known
  * @param conflicts whether the indexes are known that {@code ON CONFLICT} may name
+ * @param rewritten whether PostgreSQL has rules for its inserts or updates
  */
 record TableRules(Set<String> filled, Set<String> numbered, Set<String> fixed, Set<String> computed, Set<String> required, Set<String> exact,
-        List<Set<String>> unique, boolean watched, boolean conflicts) {
+        List<Set<String>> unique, boolean watched, boolean conflicts, boolean rewritten) {
 
     /** Without any rule yet. */
     static TableRules empty(boolean watched, boolean conflicts) {
-        return new TableRules(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new ArrayList<>(), watched, conflicts);
+        return empty(watched, conflicts, false);
+    }
+
+    static TableRules empty(boolean watched, boolean conflicts, boolean rewritten) {
+        return new TableRules(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new ArrayList<>(), watched, conflicts, rewritten);
     }
 
     static void add(Set<String> names, String name, boolean belongs) {

@@ -28,7 +28,8 @@ final class Tables {
 
     Tables(SinkConfig config, Dialect dialect) {
         this.dialect = dialect;
-        schemas = new Schemas(dialect);
+        schemas = new Schemas(dialect, config.insertMode() != SinkConfig.InsertMode.UPDATE && config.getList("fields.whitelist").isEmpty(),
+                new Unavailable(config.getString("unavailable.value.placeholder")));
         format = config.getString("table.name.format");
         creates = config.getBoolean("auto.create");
         evolves = config.getBoolean("auto.evolve");

@@ -1,5 +1,6 @@
 package io.millrace.jdbc.sink;
 
+import io.millrace.jdbc.driver.DriverPlugins;
 import io.millrace.jdbc.driver.Endpoint;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -23,9 +24,13 @@ public final class Targets {
 
     /** @return a connection without autocommit, in the time zone that the options say */
     public static Connection connect(SinkConfig config) throws SQLException {
+        return connect(config, DriverPlugins.NONE);
+    }
+
+    static Connection connect(SinkConfig config, DriverPlugins drivers) throws SQLException {
         Endpoint endpoint = config.endpoint();
         boolean mysql = endpoint.isOf("mysql", "mariadb");
-        Connection connection = endpoint.connect(endpoint.isPostgres() ? POSTGRES : mysql ? MYSQL : endpoint.isOf("sqlite") ? SQLITE : Map.of());
+        Connection connection = endpoint.connect(endpoint.isPostgres() ? POSTGRES : mysql ? MYSQL : endpoint.isOf("sqlite") ? SQLITE : Map.of(), drivers);
         try {
             if (endpoint.isPostgres()) {
                 prepare(connection, config.getString("db.timezone"));

@@ -1,15 +1,18 @@
 package io.millrace.jdbc.sink;
 
+import io.millrace.jdbc.driver.DriverPlugins;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -42,6 +45,8 @@ public final class Writing {
     private final String connector;
     private final SinkTaskContext context;
     private final UnaryOperator<String> topicIds;
+    private final DriverPlugins drivers;
+    private final Truncations truncations;
     private final Writer writer;
     private final Transactions transactions;
     /** Of the batch that is being written; each is reported once, however often the batch is tried. */
@@ -61,13 +66,20 @@ public final class Writing {
     private boolean lastWasLarge;
 
     /** @param topicIds tells a topic from a later one of the same name */
-    public Writing(Map<String, String> properties, SinkTaskContext context, UnaryOperator<String> topicIds) {
+    public Writing(Map<String, String> properties, SinkTaskContext context, UnaryOperator<String> topicIds, DriverPlugins drivers, ToIntFunction<String> partitionCounts) {
         this.config = new SinkConfig(properties);
+        this.drivers = drivers;
+        this.truncations = new Truncations(config, partitionCounts);
         this.connector = properties.getOrDefault("name", "");
         this.context = context;
         this.topicIds = topicIds;
         this.writer = new Writer(config.getInt("batch.size"), properties.containsKey("batch.size"));
         this.transactions = new Transactions("jdbc-sink-" + connector);
+    }
+
+    /** What the operator should know although the task runs. */
+    public List<String> warnings() {
+        return truncations.warnings();
     }
 
     /** The partitions come to this task. */
@@ -285,11 +297,11 @@ public final class Writing {
         if (connection != null) {
             return;
         }
-        connection = Targets.connect(config);
+        connection = Targets.connect(config, drivers);
         try {
             if (dialect == null) {
                 dialect = Targets.dialect(connection, config);
-                changes = new Changes(config, dialect);
+                changes = new Changes(config, dialect, truncations);
             }
             if (!decided) {
                 positions = positions();

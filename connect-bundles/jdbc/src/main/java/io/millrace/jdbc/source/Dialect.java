@@ -2,21 +2,27 @@ package io.millrace.jdbc.source;
 
 import io.millrace.jdbc.form.ColumnForm;
 import io.millrace.jdbc.form.StandardForms;
+import io.millrace.jdbc.form.WallClock;
 import io.millrace.jdbc.source.Condition.Parameter;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.TemporalAccessor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -29,6 +35,7 @@ class Dialect {
     private final String quote;
     private final CommitDelay delay;
     private final boolean limits;
+    private final boolean sortsEnumsByIndex;
     final SourceConfig config;
 
     Dialect(Connection connection, SourceConfig config) throws SQLException {
@@ -36,6 +43,7 @@ class Dialect {
         this.config = config;
         String product = connection.getMetaData().getDatabaseProductName();
         this.limits = LIMITING.contains(product);
+        this.sortsEnumsByIndex = product.equals("MySQL") || product.equals("MariaDB");
         // SQLite has one writer at a time, who takes the next number.
         boolean inTurn = product.equals("SQLite") && !config.mode().hasTime();
         this.delay = new CommitDelay(inTurn ? 0 : config.getLong(SourceConfig.COMMIT_DELAY));
@@ -116,6 +124,23 @@ class Dialect {
         return StandardForms.of(result, count);
     }
 
+    /** @return the column as an expression that is sorted in the same order as it is compared */
+    final String ordered(Connection connection, TableId table, String column) throws SQLException {
+        String plain = "r." + quoted(column);
+        if (table == null || !sortsEnumsByIndex) {
+            return plain;
+        }
+        try (ResultSet row = connection.getMetaData().getColumns(table.catalog(), table.schema(), table.table().replace("\\", "\\\\"), "%")) {
+            while (row.next()) {
+                if (row.getString("TABLE_NAME").equals(table.table()) && row.getString("COLUMN_NAME").equals(column)
+                        && Set.of("ENUM", "SET").contains(row.getString("TYPE_NAME"))) {
+                    return "CONCAT(" + plain + ")";
+                }
+            }
+        }
+        return plain;
+    }
+
     /** A key as a column of a result, from which {@link #read} takes it. */
     String selected(Key key) {
         return key.expression();
@@ -124,9 +149,13 @@ class Dialect {
     /** A key's value as an offset has it, from which {@link #bind} takes it. */
     String read(ResultSet row, int column, Key key) throws SQLException {
         return switch (key.jdbcType()) {
-            case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE -> {
-                Timestamp time = row.getTimestamp(column);
-                yield time == null ? null : time.toLocalDateTime().toString();
+            case Types.TIMESTAMP -> Objects.toString(WallClock.read(row, column), null);
+            case Types.TIMESTAMP_WITH_TIMEZONE -> Objects.toString(row.getObject(column, OffsetDateTime.class), null);
+            case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB, Types.BIT -> key.isBinary() ? BinaryPosition.of(row.getBytes(column)) : row.getString(column);
+            case Types.REAL -> {
+                // The nearest double of the printed digits is another number than the column has.
+                float number = row.getFloat(column);
+                yield row.wasNull() ? null : Double.toString(number);
             }
             case Types.NUMERIC, Types.DECIMAL -> {
                 BigDecimal number = row.getBigDecimal(column);
@@ -137,8 +166,18 @@ class Dialect {
     }
 
     void bind(PreparedStatement statement, int index, Parameter parameter) throws SQLException {
+        if (parameter.key().isBinary()) {
+            byte[] bytes = BinaryPosition.bytes(parameter.value());
+            statement.setObject(index, parameter.key().jdbcType() == Types.BIT ? new BigDecimal(new BigInteger(1, bytes)) : bytes);
+            return;
+        }
         switch (parameter.key().jdbcType()) {
-            case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE -> statement.setTimestamp(index, Timestamp.valueOf(LocalDateTime.parse(parameter.value())));
+            case Types.TIMESTAMP -> WallClock.bind(statement, index, LocalDateTime.parse(parameter.value()));
+            case Types.TIMESTAMP_WITH_TIMEZONE -> {
+                // Earlier releases stored such a position in the JVM's time zone, without an offset.
+                TemporalAccessor time = DateTimeFormatter.ISO_DATE_TIME.parseBest(parameter.value(), OffsetDateTime::from, LocalDateTime::from);
+                statement.setObject(index, time instanceof LocalDateTime local ? local.atZone(ZoneId.systemDefault()).toOffsetDateTime() : time);
+            }
             case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT, Types.NUMERIC, Types.DECIMAL -> statement.setBigDecimal(index, new BigDecimal(parameter.value()));
             default -> statement.setString(index, parameter.value());
         }
@@ -175,7 +214,7 @@ class Dialect {
 
     /** A point in time as an offset has it. */
     String text(Instant time, Key key) {
-        return time.atZone(config.zone()).toLocalDateTime().toString();
+        return key.jdbcType() == Types.TIMESTAMP_WITH_TIMEZONE ? time.toString() : time.atZone(config.zone()).toLocalDateTime().toString();
     }
 
     /** The end of a statement that needs that many rows only; empty if the database may not know such an end. */

@@ -36,6 +36,15 @@ record Key(String name, String expression, String type, int jdbcType, long lasts
         return isOneOf(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT, Types.NUMERIC, Types.DECIMAL);
     }
 
+    /** H2 reports a UUID as bytes, but compares it with its text. */
+    boolean isBinary() {
+        return switch (jdbcType) {
+            case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB -> !type.equalsIgnoreCase("uuid");
+            case Types.BIT -> type.equalsIgnoreCase("bit");
+            default -> false;
+        };
+    }
+
     boolean isTime() {
         return isOneOf(Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE, Types.DATE);
     }

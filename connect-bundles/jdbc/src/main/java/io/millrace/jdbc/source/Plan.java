@@ -53,7 +53,7 @@ record Plan(String from, List<Key> keys, List<String> identity, boolean unique, 
                 order.add(List.of(column));
             }
         }
-        List<Key> keys = keys(connection, dialect, from, order);
+        List<Key> keys = keys(connection, dialect, origin.table(), from, order);
         if (mode.hasTime() && !keys.getFirst().isTime()) {
             throw new ConnectException("column " + keys.getFirst().name() + " of " + origin + " is of type " + keys.getFirst().type()
                     + "; name one with a date and time in " + SourceConfig.TIME_COLUMNS);
@@ -82,14 +82,15 @@ record Plan(String from, List<Key> keys, List<String> identity, boolean unique, 
                 .orElseThrow(() -> new ConnectException(origin + " has no column " + name + ", which " + option + " names; it has " + String.join(", ", columns)));
     }
 
-    private static List<Key> keys(Connection connection, Dialect dialect, String from, List<List<String>> order) throws SQLException {
+    private static List<Key> keys(Connection connection, Dialect dialect, TableId table, String from, List<List<String>> order) throws SQLException {
         if (order.isEmpty()) {
             return List.of();
         }
-        List<String> expressions = order.stream().map(names -> {
-            String listed = names.stream().map(name -> "r." + dialect.quoted(name)).collect(Collectors.joining(", "));
-            return names.size() == 1 ? listed : "COALESCE(" + listed + ")";
-        }).toList();
+        List<String> expressions = new ArrayList<>();
+        for (List<String> names : order) {
+            expressions.add(names.size() == 1 ? dialect.ordered(connection, table, names.getFirst())
+                    : names.stream().map(name -> "r." + dialect.quoted(name)).collect(Collectors.joining(", ", "COALESCE(", ")")));
+        }
         List<Key> keys = new ArrayList<>();
         try (PreparedStatement query = connection.prepareStatement("SELECT " + String.join(", ", expressions) + from + " WHERE 1 = 0")) {
             ResultSetMetaData result = query.executeQuery().getMetaData();

@@ -49,12 +49,17 @@ public final class ColumnValue {
 
     /** @throws DataException naming the value, if it does not fit */
     public Object convert(Object value) {
+        if (value != null && (type.equals(MysqlBytes.GEOMETRY) || type.equals(MysqlBytes.VECTOR))) {
+            return MysqlBytes.of(value);
+        }
         // Many databases have no booleans but numbers.
         boolean counted = value instanceof Boolean && (type.endsWith("int") || type.equals("integer") || type.equals("numeric"));
         Object converted = conversion.convert(counted ? (Object) ((Boolean) value ? 1 : 0) : value, type);
         return switch (converted) {
             case null -> null;
             case Number number when texts && !Double.isFinite(number.doubleValue()) && !(number instanceof java.math.BigDecimal) -> throw unfit(value, null);
+            // The digits of the largest float are above the range of a FLOAT column.
+            case Float number when Math.abs(number) == Float.MAX_VALUE -> Double.valueOf(number.doubleValue());
             // The nearest double of a float has other digits.
             case Float number -> Double.valueOf(number.toString());
             case String text -> ofText(text, value);

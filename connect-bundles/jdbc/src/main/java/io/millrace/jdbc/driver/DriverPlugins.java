@@ -1,0 +1,23 @@
+package io.millrace.jdbc.driver;
+
+import java.sql.Driver;
+import java.sql.SQLException;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Finds a driver among the plugins that the runtime offers to a task, so that the task is handed over when its driver is updated.
+ *
+ * @param finder returns the class loader of the first plugin that matches, or null
+ */
+public record DriverPlugins(Function<Predicate<ClassLoader>, ClassLoader> finder) {
+
+    /** Outside of a task: the driver is looked for among all bundles. */
+    public static final DriverPlugins NONE = new DriverPlugins(_ -> null);
+
+    /** @param shown the URL without secrets */
+    Driver driver(String url, String shown) throws SQLException {
+        ClassLoader plugin = finder.apply(loader -> Drivers.in(loader, url) != null);
+        return plugin == null ? Drivers.forUrl(url, shown) : Drivers.in(plugin, url);
+    }
+}
