@@ -4,6 +4,7 @@ import io.debezium.connector.postgresql.PostgresConnector;
 import io.debezium.connector.postgresql.SharedSource;
 import io.millrace.cdc.stream.StreamSignals;
 import io.millrace.cdc.stream.StreamSockets;
+import io.millrace.cdc.stream.TableTopics;
 import io.millrace.cdc.stream.TopicNames;
 import io.millrace.cdc.type.ColumnConverter;
 import io.millrace.cdc.type.MovedRows;
@@ -41,6 +42,7 @@ final class CaptureConfig {
                     "How much of the server's log the replication slot may keep before it is dropped, so that the server's disk does not fill up; 0 for never")
             .define(ON_LOST, Type.STRING, "fail", ConfigDef.ValidString.in("fail", SNAPSHOT), Importance.MEDIUM,
                     "What happens when the replication slot is gone or has lost changes: the task fails, or begins anew with a snapshot")
+            .define(TableTopics.ESCAPE, Type.BOOLEAN, false, Importance.MEDIUM, TableTopics.ESCAPE_DOC)
             .define(CHANGES, Type.STRING, "", Importance.LOW,
                     "Not to be set. A validation has here what the capture does to the server, and what that means, a sentence a line");
 
@@ -48,6 +50,7 @@ final class CaptureConfig {
     private static final String OWN_SLOT = "millrace.own.slot";
     private static final String OWN_PUBLICATION = "millrace.own.publication";
     private static final String CLUSTER = "millrace.cluster";
+    static final String SKIPS_TRUNCATE = "millrace.skips.truncate";
     private static final String OWN_HEARTBEATS = "millrace.own.heartbeats";
 
     private static final String MESSAGES = "message.prefix.exclude.list";
@@ -84,6 +87,9 @@ final class CaptureConfig {
                 result.putIfAbsent(key, value.toString());
             }
         });
+        TableTopics.configure(given, result);
+        // Debezium would skip a TRUNCATE without a word; the task does it with a warning.
+        result.put(SKIPS_TRUNCATE, Boolean.toString(result.putIfAbsent("skipped.operations", "none") == null));
         addChannels(result);
         result.put(OWN_SLOT, Boolean.toString(!given.containsKey("slot.name")));
         result.put(OWN_PUBLICATION, Boolean.toString(!given.containsKey("publication.name")));

@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
@@ -33,6 +34,7 @@ public final class CdcSourceTask extends SourceTask {
     private final AtomicLong uncommitted = new AtomicLong();
     private Map<String, String> properties;
     private Heartbeats heartbeats;
+    private Stall stall;
     private Preparation.Prepared prepared;
     /** What came last; null if nothing has. */
     private SourceRecord latest;
@@ -63,6 +65,9 @@ public final class CdcSourceTask extends SourceTask {
         Map<String, String> partition = Map.of("server", properties.get("topic.prefix"));
         prepared = Preparation.of(properties, new Position(context.offsetStorageReader().offset(partition)));
         properties = SnapshotMode.begun(properties);
+        running.warnings().conditions(prepared.warnings());
+        // An idle server sends something only if the heartbeat writes to it, which a standby does not allow.
+        stall = prepared.debezium().getOrDefault("heartbeat.action.query", "").isBlank() ? new Stall(0) : Stall.of(properties);
         MetricNames.take(CaptureConfig.name(properties).connector(), prepared.debezium());
         if (prepared.rows().isEmpty()) {
             readChanges();
@@ -134,8 +139,38 @@ public final class CdcSourceTask extends SourceTask {
             }
             throw new RetriableException("changes of " + Sql.address(properties) + " cannot be read: " + cause.getMessage(), e);
         }
+        stall.polled(changes != null && !changes.isEmpty(), System.nanoTime() / 1_000_000, Sql.address(properties));
         // The runtime takes null for "nothing yet"; Debezium says it with an empty list.
-        return changes == null || changes.isEmpty() ? null : heartbeats.withoutTopic(changes);
+        return changes == null || changes.isEmpty() ? null : withoutTruncates(heartbeats.withoutTopic(changes));
+    }
+
+    /** Their positions stay. */
+    private List<SourceRecord> withoutTruncates(List<SourceRecord> changes) {
+        if (!Boolean.parseBoolean(properties.get(CaptureConfig.SKIPS_TRUNCATE)) || changes.stream().noneMatch(CdcSourceTask::truncates)) {
+            return changes;
+        }
+        return changes.stream().map(record -> {
+            if (!truncates(record)) {
+                return record;
+            }
+            Struct source = ((Struct) record.value()).getStruct("source");
+            running.warnings().add(Warnings.skippedTruncate(source.get("schema") + "." + source.get("table")));
+            return new SourceRecord(record.sourcePartition(), record.sourceOffset(), null, null, null);
+        }).toList();
+    }
+
+    private static boolean truncates(SourceRecord record) {
+        return record.key() == null && record.value() instanceof Struct change && change.schema().field("op") != null && "t".equals(change.get("op"));
+    }
+
+    /** Millrace looks for this by its name, and shows them in the task's status. */
+    public List<String> taskWarnings() {
+        return running.warnings().all();
+    }
+
+    /** Millrace looks for this by its name: a row may be far larger than Kafka's default limit. */
+    public static int largestRecordBytes() {
+        return 64 << 20;
     }
 
     /** From the position of the last record, which has to be stored for that. */

@@ -1,6 +1,7 @@
 package io.millrace.cdc;
 
 import io.millrace.api.broker.Broker;
+import java.util.Map;
 import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -13,24 +14,29 @@ public final class Cluster {
     private Cluster() {}
 
     public static String id() {
-        return ask(Broker::clusterId);
+        return ask(Broker::clusterId, "");
     }
 
     /** Where clients in this process connect. */
     public static String bootstrapServers() {
-        return ask(Broker::bootstrapServers);
+        return ask(Broker::bootstrapServers, "");
     }
 
-    private static String ask(Function<Broker, String> question) {
+    /** The address and login of a Kafka client that works for the connector. May hold a secret. */
+    public static Map<String, String> clientSettings(String connector) {
+        return ask(broker -> broker.clientSettings("Connector:" + connector), Map.of());
+    }
+
+    private static <T> T ask(Function<Broker, T> question, T absent) {
         Bundle bundle = FrameworkUtil.getBundle(Cluster.class);
         BundleContext context = bundle == null ? null : bundle.getBundleContext();
         ServiceReference<Broker> reference = context == null ? null : context.getServiceReference(Broker.class);
         if (reference == null) {
-            return "";
+            return absent;
         }
         Broker broker = context.getService(reference);
         try {
-            return broker == null ? "" : question.apply(broker);
+            return broker == null ? absent : question.apply(broker);
         } finally {
             context.ungetService(reference);
         }

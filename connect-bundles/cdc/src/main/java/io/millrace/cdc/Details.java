@@ -35,6 +35,7 @@ final class Details {
         Map<String, Object> leftOut = new LinkedHashMap<>();
         selection.leftOut().forEach((table, reason) -> leftOut.put(table.quoted(), reason));
         details.put("left_out", leftOut);
+        details.put("warnings", selection.warnings());
         if (CaptureConfig.streams(properties)) {
             Map<String, Object> made = new LinkedHashMap<>();
             made.put("name", properties.get("slot.name"));

@@ -53,7 +53,8 @@ final class Preparation {
      * @param stored   the position until the rows are there
      * @param position from which changes are read; without offset if the stored one is of no use, and the capture begins as if there were none
      */
-    record Prepared(Map<String, String> debezium, Set<Table.Name> rows, Set<Table.Name> added, boolean again, Position stored, Position position) {
+    record Prepared(Map<String, String> debezium, Set<Table.Name> rows, Set<Table.Name> added, boolean again, Position stored, Position position,
+            List<String> warnings) {
 
         /** To be called when those rows are where they should be. */
         void rowsAreTaken() {
@@ -118,11 +119,11 @@ final class Preparation {
         }
         if (!again) {
             Writers.awaitEnd(connection, added);
-            return new Prepared(selection.debezium(), added, added, false, position, position);
+            return new Prepared(selection.debezium(), added, added, false, position, position, selection.warnings());
         }
         Set<Table.Name> all = selection.tables().stream().map(Table::name).collect(Collectors.toCollection(LinkedHashSet::new));
         Writers.awaitEnd(connection, all.stream().filter(table -> added.contains(table) || !publication.everything() && !publication.covered().contains(table)).toList());
-        return new Prepared(SnapshotMode.begun(selection.debezium()), all, added, true, stored, position);
+        return new Prepared(SnapshotMode.begun(selection.debezium()), all, added, true, stored, position, selection.warnings());
     }
 
     /**
@@ -187,7 +188,8 @@ final class Preparation {
         } else if (own && !publication.everything() && position.goesOn(properties) && Position.takesRows(properties)) {
             selection.tables().stream().map(Table::name).filter(table -> !publication.listed().contains(table)).forEach(added::add);
         }
-        String comment = Publication.comment(mark, added, publication.notes());
+        String comment = Publication.comment(mark, added, CaptureConfig.ownsPublication(properties) ? SilentChanges.withNewTables(connection, publication.notes(), selection)
+                : publication.notes());
         if (!publication.exists() || own && publication.changeable() && !comment.equals(publication.comment()) && !Sql.isTrue(connection, Publication.STANDBY)) {
             changes.add(Publication.commented(publication.name(), comment));
         }

@@ -17,6 +17,7 @@ final class RunningCapture {
     private static final Map<String, RunningCapture> ALL = new ConcurrentHashMap<>();
 
     private final String connector;
+    private final Warnings warnings = new Warnings();
     private volatile BaseSourceTask<?, ?> debezium;
     private volatile String phase = "waits for the server";
     private volatile String failure;
@@ -34,6 +35,10 @@ final class RunningCapture {
 
     static Optional<RunningCapture> find(String connector) {
         return Optional.ofNullable(ALL.get(connector));
+    }
+
+    Warnings warnings() {
+        return warnings;
     }
 
     void end() {

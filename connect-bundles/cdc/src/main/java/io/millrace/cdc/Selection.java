@@ -4,6 +4,7 @@ import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.relational.TableId;
 import io.debezium.relational.Tables.TableFilter;
+import io.millrace.cdc.stream.TableTopics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -53,10 +55,20 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
         boolean wholes = Boolean.parseBoolean(debezium.get(CaptureConfig.VIA_ROOT));
         List<Table> tables = new ArrayList<>();
         SequencedMap<Table.Name, String> leftOut = new LinkedHashMap<>();
+        Map<String, Table.Name> topics = new HashMap<>();
+        // A table that is captured already keeps its topic.
+        matched.stream().map(Table::name).filter(published::contains).forEach(name -> topics.putIfAbsent(TableTopics.topic(debezium, name.schema(), name.table()), name));
         for (Table table : matched) {
             boolean meant = named.contains(table.name()) || matched.size() == 1;
             String reason = table.name().table().equals(OFFSETS_OF_SINKS) && !meant ? "a sink keeps its offsets in it, which are no data of yours; name it in tables if it is meant"
-                    : published.contains(table.name()) ? null : obstacle(table, all, debezium);
+                    : published.contains(table.name()) ? uncoveredKey(table, all, debezium) : obstacle(table, all, debezium);
+            String topic = reason != null || wholes && all.isPartOfAny(table, names) ? null : TableTopics.topic(debezium, table.name().schema(), table.name().table());
+            Table.Name owner = topic == null ? table.name() : topics.computeIfAbsent(topic, _ -> table.name());
+            if (!owner.equals(table.name())) {
+                reason = TableTopics.collision(topic, owner.quoted());
+                // Only a table that is created beside a running capture must not stop it.
+                meant |= !published.contains(owner) || published.contains(table.name());
+            }
             if (wholes && all.isPartOfAny(table, names)) {
                 leftOut.put(table.name(), null);
             } else if (reason == null) {
@@ -72,6 +84,8 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
         if (tables.isEmpty()) {
             throw new ConnectException("no table can be captured: " + told(leftOut));
         }
+        leaveOutGenerated(tables, debezium);
+        OwnRows.configure(tables, debezium);
         return new Selection(tables, tables.stream().flatMap(table -> all.leaves(table).stream()).toList(), leftOut, debezium);
     }
 
@@ -84,9 +98,64 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
             return null;
         }
         List<Table> unidentified = all.leaves(table).stream().filter(leaf -> !leaf.identified()).toList();
-        return unidentified.isEmpty() ? null : "it has neither a primary key nor a replica identity, and the server would refuse every UPDATE and DELETE of it; "
+        if (!unidentified.isEmpty() && table.traits().deferrable()) {
+            return "its primary key is DEFERRABLE and so no replica identity, and the server would refuse every UPDATE and DELETE of it; make the key NOT DEFERRABLE, or, if no"
+                    + " transaction ever shifts or swaps keys, run ALTER TABLE " + unidentified.getFirst().name().quoted() + " REPLICA IDENTITY FULL";
+        }
+        return unidentified.isEmpty() ? uncoveredKey(table, all, debezium) : "it has neither a primary key nor a replica identity, and the server would refuse every UPDATE and DELETE of it; "
                 + "add a primary key, or run " + unidentified.stream().map(leaf -> "ALTER TABLE " + leaf.name().quoted() + " REPLICA IDENTITY FULL")
                 .collect(Collectors.joining("; "));
+    }
+
+    /** Debezium would make up the missing key, and copies would lose another row. @return null if the log has the key */
+    private static String uncoveredKey(Table table, Tables all, Map<String, String> debezium) {
+        if (!CaptureConfig.streams(debezium) || !PublishedOperations.of(debezium).needIdentity() || hasOwnKey(table, debezium)) {
+            return null;
+        }
+        return all.leaves(table).stream().filter(leaf -> leaf.traits().uncoveredKey()).findFirst().map(leaf -> "its replica identity is an index without the columns of the primary"
+                + " key, so the log does not tell which key was updated or deleted; run ALTER TABLE " + leaf.name().quoted()
+                + " REPLICA IDENTITY DEFAULT (or FULL), or name the columns of that index in message.key.columns").orElse(null);
+    }
+
+    private static boolean hasOwnKey(Table table, Map<String, String> debezium) {
+        return Arrays.stream(debezium.getOrDefault("message.key.columns", "").split(";")).filter(entry -> entry.contains(":"))
+                .anyMatch(entry -> Pattern.compile(entry.substring(0, entry.indexOf(':')).strip(), Pattern.CASE_INSENSITIVE).matcher(table.name().toString()).matches());
+    }
+
+    /** Only snapshots would have them, and copies would keep those values forever. */
+    private static void leaveOutGenerated(List<Table> tables, Map<String, String> debezium) {
+        if (CaptureConfig.streams(debezium) && debezium.getOrDefault("column.include.list", "").isBlank()) {
+            tables.forEach(table -> table.traits().generated().forEach(column -> debezium.merge("column.exclude.list",
+                    new Table.Name(table.name().toString(), column).pattern(), (others, own) -> others.isBlank() ? own : others + "," + own)));
+        }
+    }
+
+    /** What the capture will not carry although it can run. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        leftOut.forEach((table, reason) -> {
+            if (!table.table().equals(OFFSETS_OF_SINKS)) {
+                warnings.add("table " + table.quoted() + " is left out: " + reason);
+            }
+        });
+        warnings.addAll(gaps());
+        return warnings;
+    }
+
+    /** What the log does not tell about the captured tables. */
+    List<String> gaps() {
+        List<String> warnings = new ArrayList<>();
+        for (Table table : CaptureConfig.streams(debezium) ? tables : List.<Table>of()) {
+            if (table.traits().deferrable() && !hasOwnKey(table, debezium)) {
+                warnings.add("table " + table.name().quoted() + " has a DEFERRABLE primary key; when a transaction shifts or swaps keys, copies lose rows until they are sent again"
+                        + " with millrace capture snapshot: make the key NOT DEFERRABLE, or name other unique columns in message.key.columns");
+            }
+            if (!table.traits().generated().isEmpty()) {
+                warnings.add("the server's log does not have the generated columns " + table.traits().generated() + " of " + table.name().quoted()
+                        + ", so they are not captured; define them as generated in copies");
+            }
+        }
+        return warnings;
     }
 
     private static void leaveOut(Set<Table.Name> names, Map<String, String> debezium) {

@@ -30,6 +30,7 @@ final class ServerChanges {
             changes.keepLog();
             changes.end();
         }
+        changes.told.addAll(selection.gaps());
         return List.copyOf(changes.told);
     }
 

@@ -116,4 +116,10 @@ final class ServerCheck {
                     + ", which have neither a primary key nor a replica identity; run ALTER TABLE ... REPLICA IDENTITY FULL on them, or leave publication.autocreate.mode out");
         }
     }
+
+    static boolean hasUncoveredKey(Connection connection, Publication publication) throws SQLException {
+        Tables tables = Tables.of(connection);
+        return publication.listed().stream().map(tables.all()::get).filter(java.util.Objects::nonNull).flatMap(table -> tables.leaves(table).stream())
+                .anyMatch(leaf -> leaf.traits().uncoveredKey());
+    }
 }

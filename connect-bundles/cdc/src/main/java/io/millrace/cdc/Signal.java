@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.debezium.connector.postgresql.connection.PostgresConnection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ final class Signal {
     private static final Logger LOG = LoggerFactory.getLogger(Signal.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String TABLES = "data-collections";
+    private static final String CONDITIONS = "additional-conditions";
     private static final Set<String> TYPES = Set.of("execute-snapshot", "stop-snapshot", "pause-snapshot", "resume-snapshot", "log");
     /** Up to there the log tells of the columns that tables have. */
     private static final String PLACE = "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'::pg_lsn)::text";
@@ -47,7 +49,13 @@ final class Signal {
             if (type.equals("execute-snapshot")) {
                 place = Long.parseLong(Sql.text(opened.connection(), PLACE));
                 data.putIfAbsent("type", "incremental");
-                List<Table.Name> tables = tables(data.get(TABLES), ServerCheck.selection(opened.connection(), properties, Publication.of(opened.connection(), properties.get("publication.name"))), Tables.of(opened.connection()), properties);
+                Selection selection = ServerCheck.selection(opened.connection(), properties, Publication.of(opened.connection(), properties.get("publication.name")));
+                List<Table.Name> tables = tables(data.get(TABLES), selection, Tables.of(opened.connection()), properties);
+                // Debezium takes the first condition for a table, so the user's come first.
+                List<Object> conditions = new ArrayList<>(data.get(CONDITIONS) instanceof List<?> own ? own : List.of());
+                if (conditions.addAll(OwnRows.conditions(selection.tables()).toList())) {
+                    data.put(CONDITIONS, conditions);
+                }
                 data.put(TABLES, tables.stream().map(Table.Name::pattern).toList());
             }
             String id = running.signal(type, JSON.writeValueAsString(data), place);

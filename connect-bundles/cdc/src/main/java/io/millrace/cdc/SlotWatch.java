@@ -35,6 +35,7 @@ final class SlotWatch implements AutoCloseable, MeterSource {
     /** Another text whenever a table has come, has other columns, or has got what it takes to be captured. */
     private static final String CATALOGUE = """
             SELECT concat_ws(' ', count(*), max(oid::bigint), count(*) FILTER (WHERE relreplident <> 'd'), (SELECT count(*) FROM pg_index WHERE indisprimary),
+                (SELECT sum(indexrelid::bigint) FROM pg_index WHERE indisreplident), (SELECT sum(inhrelid::bigint) FROM pg_inherits), sum(hashtext(relname || relreplident::text)::bigint),
               (SELECT sum(hashtext(attname || ' ' || atttypid || ' ' || atttypmod)::bigint) FROM pg_attribute WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped))
             FROM pg_class WHERE relkind IN ('r', 'p') AND relpersistence = 'p'""";
 
@@ -124,7 +125,13 @@ final class SlotWatch implements AutoCloseable, MeterSource {
         try {
             Selection selection = ServerCheck.selection(connection, properties, publication);
             List<Table> missing = selection.tables().stream().filter(table -> !publication.covered().contains(table.name())).toList();
-            if (!missing.isEmpty()) {
+            running.warnings().conditions(selection.warnings());
+            List<Table.Name> unfit = selection.leftOut().keySet().stream().filter(publication.listed()::contains).toList();
+            if (!unfit.isEmpty() && publication.changeable()) {
+                running.warnings().add("the replica identity of " + unfit + " was changed while it was captured; compare its copies, which may have lost a row");
+                running.outdate();
+                catalogue = "";
+            } else if (!missing.isEmpty()) {
                 publication.requireRights(connection, selection, publication.changes(selection, true));
                 LOG.info("connector {} takes in {}, which has come", connector, missing.stream().map(table -> table.name().quoted()).toList());
                 running.outdate();
@@ -135,6 +142,12 @@ final class SlotWatch implements AutoCloseable, MeterSource {
             }
         } catch (ConnectException e) {
             LOG.debug("connector {} cannot take in what has come", connector, e);
+            if (ServerCheck.hasUncoveredKey(connection, publication)) {
+                // The task's new start names the table, and fails rather than send wrong keys.
+                running.outdate();
+            } else {
+                running.warnings().conditions(List.of("changes of the tables are not followed: " + e.getMessage()));
+            }
         }
     }
 

@@ -15,7 +15,8 @@ package io.millrace.cdc;
  * @param owned        whether this user acts for the owner
  */
 record Table(Name name, Name parent, boolean partitioned, boolean identified, boolean whole, long rows, boolean logged, boolean reachable, boolean readable,
-        String owner, boolean owned) {
+        String owner, boolean owned,
+        TableTraits traits) {
 
     /** As it is in the catalogue, not as SQL folds it. */
     record Name(String schema, String table) {

@@ -7,6 +7,7 @@ import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -31,12 +32,13 @@ record Tables(SequencedMap<Table.Name, Table> all) {
 
     static Tables of(Connection connection) throws SQLException {
         SequencedMap<Table.Name, Table> all = new LinkedHashMap<>();
+        Map<Table.Name, TableTraits> traits = TableTraits.of(connection);
         try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(QUERY)) {
             while (row.next()) {
                 Table.Name name = new Table.Name(row.getString(1), row.getString(2));
                 Table.Name parent = row.getString(4) == null ? null : new Table.Name(row.getString(3), row.getString(4));
                 all.put(name, new Table(name, parent, row.getBoolean(5), row.getBoolean(7), row.getBoolean(12), row.getLong(13), row.getBoolean(6), row.getBoolean(8), row.getBoolean(9),
-                        row.getString(10), row.getBoolean(11)));
+                        row.getString(10), row.getBoolean(11), traits.getOrDefault(name, TableTraits.NONE)));
             }
         }
         return new Tables(all);

@@ -58,6 +58,10 @@ final class Capture implements AutoCloseable {
         return CaptureConfig.toDebezium(given, "");
     }
 
+    List<String> warnings() {
+        return task.taskWarnings();
+    }
+
     void signal(Map<String, Object> signal) {
         connector.connectorSignal(given, signal);
     }

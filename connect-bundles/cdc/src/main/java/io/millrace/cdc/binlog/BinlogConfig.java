@@ -2,6 +2,7 @@ package io.millrace.cdc.binlog;
 
 import io.millrace.cdc.Cluster;
 import io.millrace.cdc.stream.StreamSignals;
+import io.millrace.cdc.stream.TableTopics;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -31,13 +32,17 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
     static final ConfigDef OWN = new ConfigDef()
             .define(URL, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "Server to capture: mariadb://user:password@host:port/database, or mysql://...")
             .define(TABLES, Type.STRING, null, Importance.HIGH, "Tables to capture, comma-separated, as database.table; empty captures all")
+            .define(TableTopics.ESCAPE, Type.BOOLEAN, false, Importance.MEDIUM, TableTopics.ESCAPE_DOC)
             .define(CHANGES, Type.STRING, "", Importance.LOW,
                     "Not to be set. A validation has here what the capture does to the server, and what that means, a sentence a line");
 
     private static final String HISTORY = "schema.history.internal.kafka.";
     private static final String SIGNALS = "signal.enabled.channels";
     private static final String SIGNAL_TABLE = "signal.data.collection";
-    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_$]+(\\.[\\p{L}\\p{N}_$]+)?");
+    private static final String SSL_MODE = "database.ssl.mode";
+    private static final String HOOKS = BinlogConfig.class.getPackageName() + ".hook.";
+    /** Without the operators of regular expressions. */
+    private static final Pattern NAME = Pattern.compile("[^.\\\\^*+?()\\[\\]{}|]+(\\.[^.\\\\^*+?()\\[\\]{}|]+)?");
     /** Above those that people give their servers. */
     private static final long FIRST_SERVER_ID = 1L << 30;
     private static final long SERVER_IDS = 1L << 30;
@@ -50,7 +55,7 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
         }
         BinlogAddress address = BinlogAddress.parse(url);
         String connector = given.getOrDefault("name", "capture");
-        List<String> tables = Arrays.stream(given.getOrDefault(TABLES, "").split(",")).map(String::strip).filter(table -> !table.isEmpty())
+        List<String> tables = Arrays.stream(given.getOrDefault(TABLES, "").split(",")).map(table -> table.strip().replace("`", "")).filter(table -> !table.isEmpty())
                 .map(table -> isName(table) && table.indexOf('.') < 0 && !address.database().isEmpty() ? address.database() + "." + table : table).toList();
         Map<String, String> debezium = defaults(address, connector, given.containsKey(SIGNAL_TABLE));
         debezium.putAll(address.options());
@@ -70,8 +75,24 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
             }
         });
         debezium.merge(SIGNALS, StreamSignals.NAME, (others, own) -> others + "," + own);
+        debezium.computeIfPresent(SSL_MODE, (_, mode) -> SslModes.of(address.kind(), mode));
+        TableTopics.configure(given, debezium);
+        addHooks(debezium);
+        if (!given.containsKey(HISTORY + "bootstrap.servers")) {
+            Cluster.clientSettings(connector).forEach((key, value) -> List.of("producer.", "consumer.")
+                    .forEach(client -> debezium.putIfAbsent("schema.history.internal." + client + key, value)));
+        }
         debezium.put("connector.class", address.kind().connectorClass());
         return new BinlogConfig(address, connector, tables, debezium, given.keySet().stream().noneMatch(key -> key.contains("heartbeat")));
+    }
+
+    private static void addHooks(Map<String, String> debezium) {
+        debezium.merge("post.processors", "millrace", (others, own) -> others.isBlank() ? own : others + "," + own);
+        debezium.put("post.processors.millrace.type", HOOKS + "SchemaHook");
+        debezium.merge("notification.enabled.channels", "millrace-scans", (others, own) -> others + "," + own);
+        if (debezium.putIfAbsent("snapshot.query.mode", "custom") == null) {
+            debezium.put("snapshot.query.mode.custom.name", "millrace-exact");
+        }
     }
 
     private static Map<String, String> defaults(BinlogAddress address, String connector, boolean signalTable) {
@@ -80,6 +101,8 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
         // Whoever wants them gets them by include.schema.changes=true: they are for no table's readers.
         defaults.put("include.schema.changes", "false");
         defaults.put("poll.interval.ms", "10");
+        // It would move the years 1 to 99 into this century and the last.
+        defaults.put("enable.time.adjuster", "false");
         // While nothing is captured the position has to follow the log, whose oldest files the server throws away.
         defaults.put("heartbeat.interval.ms", "10000");
         defaults.put("extended.headers.enabled", "false");

@@ -1,6 +1,7 @@
 package io.millrace.cdc.binlog;
 
 import io.millrace.api.plugin.PluginScope;
+import io.millrace.cdc.binlog.SqlStatement.Name;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,8 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
@@ -23,20 +27,32 @@ import org.apache.kafka.connect.errors.RetriableException;
  * @param grants    what the user may do, as the server prints it
  * @param account   as the server knows the user
  * @param tables    those that the user may see, as {@code database.table}
+ * @param captured  those of them that the connector selects
+ * @param gaps      what the log will not tell about these, in sentences
  */
-record BinlogServer(Kind kind, Map<String, String> variables, List<String> grants, String account, List<String> tables) {
+record BinlogServer(Kind kind, Map<String, String> variables, List<String> grants, String account, List<String> tables, List<Name> captured, List<String> gaps) {
 
     private static final String VARIABLES = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_expire_logs_seconds',"
-            + " 'expire_logs_days')";
-    private static final String TABLES = "SELECT concat(table_schema, '.', table_name) FROM information_schema.tables WHERE table_type = 'BASE TABLE'"
-            + " AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys') ORDER BY 1";
+            + " 'expire_logs_days', 'log_bin_compress', 'binlog_row_value_options', 'gtid_mode')";
+    private static final String TABLES = "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')"
+            + " AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys') ORDER BY 1, 2";
+
+    /** The drivers' properties for Debezium's settings. */
+    private static final Map<String, List<String>> STORES = Map.of(
+            "database.ssl.truststore", List.of("trustCertificateKeyStoreUrl"),
+            "database.ssl.truststore.password", List.of("trustCertificateKeyStorePassword", "trustStorePassword"),
+            "database.ssl.keystore", List.of("clientCertificateKeyStoreUrl"),
+            "database.ssl.keystore.password", List.of("clientCertificateKeyStorePassword"));
 
     /** @throws RetriableException if it cannot be asked */
     static BinlogServer ask(DebeziumPlugin plugin, BinlogConfig config) {
         return ask(plugin, config, connection -> {
             Map<String, String> variables = new HashMap<>();
             rows(connection, VARIABLES, 2).forEach(row -> variables.put(row.get(0).toLowerCase(Locale.ROOT), row.get(1)));
-            return new BinlogServer(plugin.kind(), variables, column(connection, "SHOW GRANTS"), column(connection, "SELECT current_user()").getFirst(), column(connection, TABLES));
+            List<Name> all = rows(connection, TABLES, 2).stream().map(row -> new Name(row.get(0), row.get(1))).toList();
+            List<Name> captured = all.stream().filter(new CapturedTables(config.debezium())::contains).toList();
+            return new BinlogServer(plugin.kind(), variables, column(connection, "SHOW GRANTS"), column(connection, "SELECT current_user()").getFirst(),
+                    all.stream().map(Name::toString).toList(), captured, LogGaps.of(connection, Set.copyOf(captured), !config.debezium().getOrDefault("snapshot.max.threads", "1").strip().equals("1")));
         });
     }
 
@@ -51,6 +67,16 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
 
     private static <T> T ask(DebeziumPlugin plugin, BinlogConfig config, Question<T> question) {
         Properties login = new Properties();
+        // As Debezium connects.
+        config.debezium().forEach((key, value) -> {
+            if (key.startsWith("driver.")) {
+                login.put(key.substring("driver.".length()), value);
+            }
+        });
+        STORES.forEach((key, properties) -> Optional.ofNullable(config.debezium().get(key)).filter(value -> !value.isBlank())
+                .ifPresent(value -> properties.forEach(property -> login.put(property, key.endsWith("store") ? "file:" + value : value))));
+        List.of("allowLoadLocalInfile", "allowUrlInLocalInfile", "allowLocalInfile", "autoDeserialize").forEach(property -> login.put(property, "false"));
+        login.remove("queryInterceptors");
         login.put("user", config.debezium().getOrDefault("database.user", ""));
         login.put("password", config.debezium().getOrDefault("database.password", ""));
         login.put("connectTimeout", "5000");
@@ -69,7 +95,7 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
         return rows(connection, query, 1).stream().map(List::getFirst).toList();
     }
 
-    private static List<List<String>> rows(Connection connection, String query, int columns) throws SQLException {
+    static List<List<String>> rows(Connection connection, String query, int columns) throws SQLException {
         List<List<String>> rows = new ArrayList<>();
         try (Statement statement = connection.createStatement(); ResultSet found = statement.executeQuery(query)) {
             while (found.next()) {
@@ -96,7 +122,16 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
             throw new ConnectException("the server's log has not all columns of a row (binlog_row_image=" + variables.get("binlog_row_image")
                     + "); run SET GLOBAL binlog_row_image = 'FULL', add binlog_row_image=FULL below [mysqld] in its configuration, and let applications connect again");
         }
-        List<String> missing = missingRights();
+        if ("ON".equalsIgnoreCase(variables.get("log_bin_compress"))) {
+            throw new ConnectException("the server compresses large rows in its log (log_bin_compress=ON), and Debezium cannot read those; run SET GLOBAL log_bin_compress = OFF"
+                    + " and remove the setting from its configuration");
+        }
+        if (!variables.getOrDefault("binlog_row_value_options", "").isEmpty()) {
+            throw new ConnectException("the server logs only parts of changed JSON values (binlog_row_value_options=" + variables.get("binlog_row_value_options")
+                    + "), and Debezium cannot read those; run SET PERSIST binlog_row_value_options = '' and let applications connect again");
+        }
+        CaptureLink.requireOwnTopics(config.debezium(), captured);
+        List<String> missing = missingRights(!"none".equalsIgnoreCase(config.debezium().get("snapshot.locking.mode")));
         if (!missing.isEmpty()) {
             throw new ConnectException("user " + account + " lacks " + String.join(" and ", missing) + "; run GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '"
                     + account.replace("@", "'@'") + "'");
@@ -110,7 +145,14 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
         }
     }
 
-    private List<String> missingRights() {
+    /** What the capture will not carry although it can run. */
+    List<String> warnings(BinlogConfig config) {
+        return Stream.concat(config.tables().stream().filter(item -> !BinlogConfig.isName(item) && tables.stream().noneMatch(table -> CapturedTables.matches(item, table)))
+                .map(item -> "the regular expression " + item + " in " + BinlogConfig.TABLES + " matched no table when the task started; it must match database.table"), gaps.stream()).toList();
+    }
+
+    /** @param locks whether the snapshot takes a lock */
+    private List<String> missingRights(boolean locks) {
         List<String> missing = new ArrayList<>();
         // What comes with a role is not shown.
         if (grants.stream().allMatch(grant -> grant.contains(" ON ")) && !may("ALL PRIVILEGES")) {
@@ -120,7 +162,7 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
             if (!may("REPLICATION CLIENT") && !may("BINLOG MONITOR") && !may("SUPER")) {
                 missing.add("REPLICATION CLIENT");
             }
-            if (!may("RELOAD") && grants.stream().noneMatch(grant -> grant.contains("LOCK TABLES"))) {
+            if (locks && !may("RELOAD") && grants.stream().noneMatch(grant -> grant.contains("LOCK TABLES"))) {
                 missing.add("RELOAD");
             }
         }

@@ -7,6 +7,7 @@ import io.millrace.api.plugin.PluginScope;
 import io.millrace.cdc.Cluster;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -77,7 +79,7 @@ public final class BinlogSourceConnector extends SourceConnector {
                 DebeziumPlugin plugin = DebeziumPlugin.of(config.address().kind());
                 BinlogServer server = BinlogServer.ask(plugin, config);
                 server.require(config);
-                own.get(BinlogConfig.CHANGES).value(String.join("\n", server.changes(config)));
+                own.get(BinlogConfig.CHANGES).value(String.join("\n", Stream.concat(server.changes(config).stream(), server.warnings(config).stream()).toList()));
                 values.addAll(debeziums(plugin, config));
             } catch (ConfigException | ConnectException e) {
                 own.get(BinlogConfig.URL).addErrorMessage(e.getMessage());
@@ -101,7 +103,7 @@ public final class BinlogSourceConnector extends SourceConnector {
         BinlogConfig config = BinlogConfig.of(properties);
         if (config.ownsHistory()) {
             String topic = BinlogConfig.historyTopic(config.connector());
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", Cluster.bootstrapServers()))) {
+            try (Admin admin = Admin.create(new HashMap<String, Object>(Cluster.clientSettings(config.connector())))) {
                 admin.deleteTopics(List.of(topic)).all().get(ANSWER_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 LOG.warn("connector {} is deleted, but topic {} with its schema history stays: {}", config.connector(), topic, e.toString());
@@ -124,6 +126,7 @@ public final class BinlogSourceConnector extends SourceConnector {
                     || table.startsWith(config.address().database() + ".")).toList() : config.tables());
             details.put("server", server.shownVariables());
             details.put("on_server", server.changes(config));
+            details.put("warnings", server.warnings(config));
         } catch (ConnectException e) {
             details.put("problem", e.getMessage());
         }

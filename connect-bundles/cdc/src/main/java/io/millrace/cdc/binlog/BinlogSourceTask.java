@@ -5,6 +5,7 @@ import io.millrace.cdc.Beginning;
 import io.millrace.cdc.Heartbeats;
 import io.millrace.cdc.MetricNames;
 import io.millrace.cdc.SnapshotMode;
+import io.millrace.cdc.Stall;
 import io.millrace.cdc.Stopping;
 import io.millrace.cdc.type.RowRecords;
 import java.util.List;
@@ -12,6 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -28,8 +32,12 @@ public final class BinlogSourceTask extends SourceTask {
     private static final Map<String, BinlogSourceTask> RUNNING = new ConcurrentHashMap<>();
 
     private final RowRecords records = new RowRecords();
+    private final LockHeartbeat lockHeartbeat = new LockHeartbeat();
     private BinlogConfig config;
     private Heartbeats heartbeats;
+    private CaptureLink link;
+    private Stall stall;
+    private Function<Predicate<ClassLoader>, ClassLoader> plugins = _ -> null;
     /** Of the last record that was polled. */
     private BinlogPosition latest = BinlogPosition.NONE;
     /** Where changes are read from as long as no later place is stored; none if the rows that are there come first. */
@@ -49,15 +57,23 @@ public final class BinlogSourceTask extends SourceTask {
         MetricNames.take(config.connector(), config.debezium());
         heartbeats = config.hidesHeartbeats() ? Heartbeats.hidden(config.debezium().get("topic.prefix")) : Heartbeats.shown();
         Map<String, Object> stored = context.offsetStorageReader().offset(Map.of("server", config.debezium().getOrDefault("topic.prefix", "")));
+        link = CaptureLink.open(config);
+        link.resends().restore(stored);
+        stall = Stall.of(config.debezium());
         begin(new BinlogPosition(stored), SnapshotMode.of(config.debezium()).eachStart());
         RUNNING.put(config.connector(), this);
     }
 
     /** @param rowsFirst whether they are to come although their first reading was not interrupted */
     private void begin(BinlogPosition position, boolean rowsFirst) {
-        plugin = DebeziumPlugin.of(config.address().kind());
+        plugin = DebeziumPlugin.of(config.address().kind(), plugins);
         BinlogServer server = BinlogServer.ask(plugin, config);
         server.require(config);
+        link.warnings().conditions(server.warnings(config));
+        if ("ON".equals(server.variables().get("gtid_mode")) && !config.debezium().containsKey("signal.data.collection")) {
+            // With GTIDs, MySQL needs no signal table to send rows again.
+            config.debezium().putIfAbsent("read.only", "true");
+        }
         SnapshotMode mode = SnapshotMode.of(config.debezium());
         from = position.isInterrupted() ? BinlogPosition.NONE : position;
         if (position.none()) {
@@ -69,8 +85,9 @@ public final class BinlogSourceTask extends SourceTask {
                 LOG.info("connector {}: all rows come again first, and then what has changed since {}", config.connector(), position.offset());
                 from = position.afterSnapshot();
                 try (var _ = PluginScope.of(plugin.loader())) {
-                    rows = new RowsAgain(plugin.make(plugin.kind().taskClass(), SourceTask.class), position);
+                    rows = new RowsAgain(link.newDebeziumTask(plugin), position);
                     rows.start(context, config.debezium());
+                    lockHeartbeat.follow(rows.task());
                 }
                 return;
             }
@@ -84,11 +101,12 @@ public final class BinlogSourceTask extends SourceTask {
         BinlogPosition begins = from;
         begun = false;
         try (var _ = PluginScope.of(plugin.loader())) {
-            SourceTask task = plugin.make(plugin.kind().taskClass(), SourceTask.class);
+            SourceTask task = link.newDebeziumTask(plugin);
             // Debezium reads its position again after an interruption.
             task.initialize(Beginning.from(context, stored -> begun && stored != null && !new BinlogPosition(stored).isInterrupted() ? stored : begins.offset()));
             debezium = task;
             task.start(begins.none() ? config.debezium() : SnapshotMode.begun(config.debezium()));
+            lockHeartbeat.follow(task);
             begun = true;
         }
     }
@@ -121,9 +139,13 @@ public final class BinlogSourceTask extends SourceTask {
                 pending = () -> begin(before, rowsFirst);
             }
             throw e;
+        } finally {
+            lockHeartbeat.follow(reading == null ? task : reading.task());
         }
+        polled = link.resends().stamp(polled == null ? List.of() : polled);
+        stall.polled(!polled.isEmpty(), System.nanoTime() / 1_000_000, config.server());
         // The runtime takes null for "nothing yet"; Debezium says it with an empty list. While it is stopped, something may be lacking before these.
-        if (polled == null || polled.isEmpty() || stopped) {
+        if (polled.isEmpty() || stopped) {
             return null;
         }
         List<SourceRecord> told = BinlogPosition.withoutThoseOfDefinitions(polled);
@@ -133,6 +155,7 @@ public final class BinlogSourceTask extends SourceTask {
             LOG.warn(SnapshotMode.anew(config.connector(), "the server has thrown away its log since the last change that was read"));
             from = BinlogPosition.NONE;
         }
+        link.unsigned().addHeaders(told);
         return records.complete(heartbeats.withoutTopic(told));
     }
 
@@ -149,6 +172,8 @@ public final class BinlogSourceTask extends SourceTask {
                 if (task != null) {
                     Stopping.stop(task);
                 }
+            } finally {
+                lockHeartbeat.end();
             }
         }
     }
@@ -177,6 +202,24 @@ public final class BinlogSourceTask extends SourceTask {
             MetricNames.release(config.connector());
         }
         stopReading();
+        if (link != null) {
+            link.close();
+        }
+    }
+
+    /** Millrace looks for this by its name, and calls it before the start. */
+    public void usePlugins(Function<Predicate<ClassLoader>, ClassLoader> finder) {
+        plugins = finder;
+    }
+
+    /** Millrace looks for this by its name, and shows them in the task's status. */
+    public List<String> taskWarnings() {
+        return Stream.concat(link.warnings().all().stream(), link.resends().warnings().stream()).toList();
+    }
+
+    /** Millrace looks for this by its name: a row may be far larger than Kafka's default limit. */
+    public static int largestRecordBytes() {
+        return 64 << 20;
     }
 
     /** Millrace looks for this by its name: tables come by the million rows. */

@@ -3,6 +3,8 @@ package io.millrace.cdc.binlog;
 import io.debezium.connector.postgresql.PostgresConnector;
 import java.sql.Driver;
 import java.util.ServiceLoader;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
@@ -14,9 +16,19 @@ import org.osgi.framework.wiring.BundleWiring;
  */
 record DebeziumPlugin(Kind kind, ClassLoader loader) {
 
+    /** For a task: the runtime chooses the plugin, so that it knows whom to hand over when that is updated. */
+    static DebeziumPlugin of(Kind kind, Function<Predicate<ClassLoader>, ClassLoader> plugins) {
+        ClassLoader chosen = plugins.apply(loader -> loader.getResource(classFile(kind)) != null);
+        return chosen == null ? of(kind) : new DebeziumPlugin(kind, new SignalsLoader(chosen));
+    }
+
+    private static String classFile(Kind kind) {
+        return kind.connectorClass().replace('.', '/') + ".class";
+    }
+
     /** @throws ConnectException with the command that installs it if it is not here */
     static DebeziumPlugin of(Kind kind) {
-        String file = kind.connectorClass().replace('.', '/') + ".class";
+        String file = classFile(kind);
         Bundle own = FrameworkUtil.getBundle(DebeziumPlugin.class);
         if (own == null || own.getBundleContext() == null) {
             if (DebeziumPlugin.class.getClassLoader().getResource(file) != null) {

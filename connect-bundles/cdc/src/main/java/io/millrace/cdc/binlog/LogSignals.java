@@ -2,25 +2,24 @@ package io.millrace.cdc.binlog;
 
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.BinaryLogClient.AbstractLifecycleListener;
-import com.github.shyiko.mysql.binlog.BinaryLogClient.EventListener;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.connector.binlog.BinlogStreamingChangeEventSource;
 import io.debezium.connector.common.BaseSourceTask;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.EventDispatcher;
-import io.debezium.pipeline.signal.SignalProcessor;
 import io.debezium.pipeline.signal.SignalRecord;
 import io.debezium.pipeline.signal.actions.SignalAction;
 import io.debezium.pipeline.signal.actions.SignalActionProvider;
 import io.debezium.pipeline.spi.Partition;
 import io.debezium.spi.schema.DataCollectionId;
+import io.millrace.cdc.binlog.hook.LogFilter;
 import io.millrace.cdc.stream.StreamSignals;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * Has {@link StreamSignals} heeded by the thread that reads a server's log, between two of its events. It lives in Debezium's plugin, by {@link SignalsLoader}. Debezium asks
+ * Has {@link StreamSignals} heeded by the thread that reads a server's log, between two of its events, in {@link LogFilter}. It lives in Debezium's plugin, by {@link SignalsLoader}. Debezium asks
  * it for actions once it knows how it reads the log, and before it does.
  */
 public final class LogSignals implements SignalActionProvider {
@@ -45,29 +44,17 @@ public final class LogSignals implements SignalActionProvider {
             // While nobody writes the server sends an event that often, so that signals and the rows that were asked for need not wait.
             long patience = Math.max(1, config.getSignalPollInterval().toMillis());
             client.setHeartbeatInterval(client.getHeartbeatInterval() > 0 ? Math.min(patience, client.getHeartbeatInterval()) : patience);
-            client.registerLifecycleListener(new Last(heeding(coordinator.getSignalProcessor(null).orElseThrow())));
+            LogFilter filter = new LogFilter(dispatcher, coordinator, source, config);
+            client.registerLifecycleListener(new AbstractLifecycleListener() {
+                @Override
+                public void onConnect(BinaryLogClient connected) {
+                    filter.takeOver(connected);
+                }
+            });
+        } else if (!IS_TOLD) {
+            CaptureLink.of(config.getConfig().getString("name", "capture")).warnings().add("Debezium's plugin is older than 3.4, so XA rollbacks, system-versioned tables and rows"
+                    + " that ALTER TABLE changes are not handled; update it");
         }
         return Map.of();
-    }
-
-    private static EventListener heeding(SignalProcessor<?, ?> processor) {
-        StreamSignals signals = processor.getSignalChannel(StreamSignals.class);
-        return _ -> signals.heed(processor);
-    }
-
-    /** Has its listener hear of each event after Debezium, which adds its own ones later: rows are complete when the next event tells that nothing has changed meanwhile. */
-    private static final class Last extends AbstractLifecycleListener {
-
-        private final EventListener listener;
-
-        Last(EventListener listener) {
-            this.listener = listener;
-        }
-
-        @Override
-        public void onConnect(BinaryLogClient client) {
-            client.unregisterEventListener(listener);
-            client.registerEventListener(listener);
-        }
     }
 }

@@ -55,6 +55,10 @@ final class RowsAgain {
         return rows;
     }
 
+    SourceTask task() {
+        return snapshot;
+    }
+
     /** Whether all of them were polled. */
     boolean isComplete() {
         return complete;

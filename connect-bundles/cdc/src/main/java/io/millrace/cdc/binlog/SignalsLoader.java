@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 final class SignalsLoader extends ClassLoader {
 
     private static final String SERVICES = "META-INF/services/";
-    private static final Set<String> ADDED = Stream.of(StreamSignals.class.getName(), SignalsLoader.class.getPackageName() + ".LogSignals").collect(Collectors.toSet());
+    private static final Set<String> ADDED = Stream.of(StreamSignals.class.getName(), SignalsLoader.class.getPackageName() + ".LogSignals",
+            StreamSignals.class.getPackageName() + ".EscapedTopicNames").collect(Collectors.toSet());
+    private static final String HOOKS = SignalsLoader.class.getPackageName() + ".hook.";
 
     SignalsLoader(ClassLoader plugin) {
         super(plugin);
@@ -25,7 +27,11 @@ final class SignalsLoader extends ClassLoader {
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
         // With the classes in them.
-        if (!ADDED.contains(name.replaceFirst("\\$.*", ""))) {
+        if (!name.startsWith(HOOKS) && !ADDED.contains(name.replaceFirst("\\$.*", ""))) {
+            if (name.startsWith("io.millrace.cdc.")) {
+                // Shared with the task.
+                return SignalsLoader.class.getClassLoader().loadClass(name);
+            }
             throw new ClassNotFoundException(name);
         }
         try (InputStream file = SignalsLoader.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {

@@ -47,6 +47,10 @@ final class BinlogCapture {
         return this;
     }
 
+    List<String> warnings() {
+        return task.taskWarnings();
+    }
+
     void stop() {
         task.stop();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,20 @@ class BinlogConfigTest {
         assertThat(BinlogConfig.serverId("one", "a")).isNotEqualTo(BinlogConfig.serverId("two", "a")).isNotEqualTo(BinlogConfig.serverId("one", "b"))
                 .isBetween(1L << 30, (1L << 31) - 1);
         assertThat(BinlogConfig.historyTopic("a b/c")).startsWith("schema-history.a_b_c.").isNotEqualTo(BinlogConfig.historyTopic("a_b_c"));
+    }
+
+    @Test
+    void sslModesAreTranslatedForTheServerOrRejected() {
+        assertThat(of("mysql://host/shop?sslmode=verify-full", "").debezium()).containsEntry("database.ssl.mode", "verify_identity");
+        assertThat(of("mariadb://host/shop?ssl-mode=REQUIRED", "").debezium()).containsEntry("database.ssl.mode", "trust");
+        assertThatThrownBy(() -> of("mariadb://host/shop?sslmode=prefer", "")).hasMessageContaining("no SSL mode prefer");
+    }
+
+    @Test
+    void namesWithDashesOrSpacesAreNoRegularExpressions() {
+        CapturedTables captured = new CapturedTables(of("mariadb://host/my-shop", "order-items, `old orders`").debezium());
+        assertThat(Stream.of("order-items", "old orders", "orders").filter(table -> captured.contains(new SqlStatement.Name("my-shop", table))))
+                .containsExactly("order-items", "old orders");
     }
 
     private static BinlogConfig of(String url, String tables) {

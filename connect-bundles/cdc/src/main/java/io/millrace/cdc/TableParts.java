@@ -1,0 +1,44 @@
+package io.millrace.cdc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The relations that hold a table's rows: the table itself, or its partitions. The log says nothing when they come and go with their rows, so a capture remembers
+ * them in a line of text.
+ */
+record TableParts(Set<Long> oids) {
+
+    private static final Pattern LINE = Pattern.compile("parts of (.+): ([\\d ]*)");
+
+    static TableParts of(Table table, Tables all) {
+        return new TableParts(all.leaves(table).stream().map(leaf -> leaf.traits().oid()).collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    /** @return null if the line is about something else */
+    static Map.Entry<String, TableParts> read(String line) {
+        Matcher parts = LINE.matcher(line);
+        return !parts.matches() ? null
+                : Map.entry(parts.group(1), new TableParts(Arrays.stream(parts.group(2).split(" ")).filter(oid -> !oid.isEmpty()).map(Long::valueOf).collect(Collectors.toSet())));
+    }
+
+    String line(Table.Name table) {
+        return "parts of " + table.quoted() + ": " + oids.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    /** Whether a partition had rows when it was attached; one that was created empty needs no snapshot. Such rows are older than the attachment, and come first. */
+    static boolean broughtRows(Connection connection, Table partition, Tables all) throws SQLException {
+        // Below another new partition, its own attachment is not the one that counts.
+        Table parent = all.all().get(partition.parent());
+        String attachments = partition.traits().oid() + (parent == null || parent.parent() == null ? "" : ", " + parent.traits().oid());
+        return !partition.readable() || !partition.reachable() || Sql.isTrue(connection, "SELECT EXISTS (SELECT 1 FROM (SELECT age(xmin) FROM " + partition.name().quoted()
+                + " LIMIT 1000) r (age) WHERE r.age >= (SELECT min(age(xmin)) FROM pg_inherits WHERE inhrelid IN (" + attachments + ")))");
+    }
+}

@@ -1,0 +1,40 @@
+package io.millrace.cdc;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.stream.Stream;
+
+/** What a capture cannot carry although it runs, for its status. Thread-safe. */
+public final class Warnings {
+
+    private static final int LIMIT = 50;
+
+    private final SequencedSet<String> events = new LinkedHashSet<>();
+    private List<String> conditions = List.of();
+
+    /** Replaces the warnings about the current state of the server. */
+    public synchronized void conditions(List<String> current) {
+        conditions = current.size() <= LIMIT ? List.copyOf(current)
+                : Stream.concat(current.stream().limit(LIMIT), Stream.of("and " + (current.size() - LIMIT) + " more warnings; the connector's details have all")).toList();
+    }
+
+    /** Adds one about something that has happened. The latest ones stay until the task restarts. */
+    public synchronized void add(String warning) {
+        if (events.add(warning) && events.size() > LIMIT) {
+            events.removeFirst();
+        }
+    }
+
+    public synchronized List<String> all() {
+        return Stream.concat(conditions.stream(), events.stream()).distinct().toList();
+    }
+
+    public static String skippedTruncate(String table) {
+        return "a TRUNCATE of " + table + " was skipped, so its copies keep the old rows; set skipped.operations=none here, and truncate.enabled=true on JDBC sinks";
+    }
+
+    public static String rowsRemain(String what) {
+        return what + "; the server's log has no deletions for that, so the old rows remain in copies: delete them there";
+    }
+}

@@ -1,0 +1,48 @@
+package io.millrace.cdc.binlog;
+
+import java.lang.reflect.Field;
+import java.util.concurrent.ExecutorService;
+import org.apache.kafka.connect.source.SourceTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the thread with which Debezium keeps a snapshot's lock alive. A snapshot that fails while it holds the lock leaves it running, and it then opens a connection
+ * that nobody closes. Thread-safe.
+ */
+final class LockHeartbeat {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LockHeartbeat.class);
+
+    private Field coordinatorField;
+    private Object coordinator;
+
+    /** To be called after the task's start and after each poll: Debezium replaces its coordinator when it restarts by itself. */
+    synchronized void follow(SourceTask task) {
+        try {
+            if (coordinatorField == null || !coordinatorField.getDeclaringClass().isInstance(task)) {
+                coordinatorField = Internals.field(task, "coordinator");
+            }
+            Object current = coordinatorField.get(task);
+            if (current != coordinator) {
+                end();
+                coordinator = current;
+            }
+        } catch (ReflectiveOperationException e) {
+            LOG.trace("Debezium's task has no coordinator", e);
+        }
+    }
+
+    /** To be called after the task has stopped. */
+    synchronized void end() {
+        try {
+            Object snapshot = coordinator == null ? null : Internals.get(coordinator, "snapshotSource");
+            if (snapshot != null && Internals.get(snapshot, "lockKeepAliveExecutor") instanceof ExecutorService executor) {
+                executor.shutdownNow();
+            }
+        } catch (ReflectiveOperationException e) {
+            LOG.debug("this version of Debezium has no lock heartbeat", e);
+        }
+        coordinator = null;
+    }
+}

@@ -1,0 +1,61 @@
+package io.millrace.cdc.binlog;
+
+import io.millrace.cdc.binlog.SqlStatement.Name;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Finds what in the definitions of captured tables keeps their records from being complete. */
+final class LogGaps {
+
+    private static final String OF_USERS = " table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
+    /** MariaDB shows referential_constraints only to users with more than SELECT. */
+    private static final String WITH_FOREIGN_KEYS = "SELECT DISTINCT table_schema, table_name FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL AND"
+            + OF_USERS + " ORDER BY 1, 2";
+    private static final String COLUMNS = "SELECT table_schema, table_name, column_name, CASE WHEN generation_expression = 'ROW END' THEN 'period' WHEN data_type = 'datetime'"
+            + " THEN 'datetime' ELSE 'compressed' END FROM information_schema.columns WHERE (generation_expression = 'ROW END' OR data_type = 'datetime'"
+            + " OR column_type LIKE '%COMPRESSED*/') AND" + OF_USERS + " ORDER BY 1, 2, 3";
+
+    private LogGaps() {}
+
+    /** @param parallel whether snapshots use several connections, of which only the first reads DATETIME exactly */
+    static List<String> of(Connection connection, Set<Name> captured, boolean parallel) throws SQLException {
+        Set<String> gaps = new LinkedHashSet<>();
+        for (List<String> row : BinlogServer.rows(connection, WITH_FOREIGN_KEYS, 2)) {
+            Name table = new Name(row.get(0), row.get(1));
+            if (captured.contains(table) && cascades(connection, table)) {
+                gaps.add(CaptureLink.cascade(table.toString()));
+            }
+        }
+        for (List<String> row : BinlogServer.rows(connection, COLUMNS, 4)) {
+            Name table = new Name(row.get(0), row.get(1));
+            if (!captured.contains(table)) {
+                continue;
+            }
+            if (row.get(3).equals("period")) {
+                gaps.add("table " + table + " is system-versioned with period columns of its own, so its changes include history rows; a row is current only while "
+                        + row.get(2) + " has its largest value");
+            } else if (row.get(3).equals("compressed")) {
+                gaps.add("column " + row.get(2) + " of " + table + " is COMPRESSED, which Debezium cannot read from the log; remove that attribute");
+            } else if (parallel && ZoneId.systemDefault().getRules().nextTransition(Instant.now()) != null) {
+                gaps.add("this node's time zone " + ZoneId.systemDefault() + " skips an hour in spring, and parallel snapshots shift DATETIME values in that hour; start the node with TZ=UTC");
+            }
+        }
+        return List.copyOf(gaps);
+    }
+
+    private static boolean cascades(Connection connection, Name table) throws SQLException {
+        try {
+            String query = "SHOW CREATE TABLE `" + table.database().replace("`", "``") + "`.`" + table.table().replace("`", "``") + "`";
+            return new SqlStatement(BinlogServer.rows(connection, query, 2).getFirst().get(1), table.database()).cascades();
+        } catch (SQLSyntaxErrorException _) {
+            // Dropped meanwhile, or only some of its columns may be read.
+            return false;
+        }
+    }
+}

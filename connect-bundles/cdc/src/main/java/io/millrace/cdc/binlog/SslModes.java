@@ -1,0 +1,27 @@
+package io.millrace.cdc.binlog;
+
+import java.util.Locale;
+import org.apache.kafka.common.config.ConfigException;
+
+/** Translates the SSL modes of MariaDB, MySQL and PostgreSQL into the words of one kind of server. */
+final class SslModes {
+
+    private SslModes() {}
+
+    /** @throws ConfigException if that server's driver has no such mode */
+    static String of(Kind kind, String mode) {
+        boolean mysql = kind == Kind.MYSQL;
+        String translated = switch (mode.strip().toLowerCase(Locale.ROOT).replace('_', '-')) {
+            case "disable", "disabled" -> mysql ? "disabled" : "disable";
+            case "prefer", "preferred" -> mysql ? "preferred" : null;
+            case "trust", "require", "required" -> mysql ? "required" : "trust";
+            case "verify-ca" -> mysql ? "verify_ca" : "verify-ca";
+            case "verify-full", "verify-identity" -> mysql ? "verify_identity" : "verify-full";
+            default -> null;
+        };
+        if (translated == null) {
+            throw new ConfigException(kind + " has no SSL mode " + mode + "; use disable, " + (mysql ? "prefer, " : "") + "require, verify-ca or verify-full");
+        }
+        return translated;
+    }
+}

@@ -1,0 +1,62 @@
+package io.millrace.cdc.binlog;
+
+import io.millrace.cdc.Warnings;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * Debezium's default form of {@code BIGINT UNSIGNED} is a signed number, and readers depend on that schema. A value above its range gets its digits in the header
+ * that the JDBC sink reads, and causes a warning. Thread-safe.
+ */
+public final class UnsignedValues {
+
+    private static final String HEADER = "millrace.values";
+
+    /** By identity: nothing in the schema says that it is unsigned, and a mark in it would change the bytes of keys. */
+    private final Set<Schema> columns = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Schema, List<Field>> byRow = new IdentityHashMap<>();
+    private final Warnings warnings;
+
+    UnsignedValues(Warnings warnings) {
+        this.warnings = warnings;
+    }
+
+    public synchronized void register(Schema column) {
+        columns.add(column);
+    }
+
+    synchronized void addHeaders(List<SourceRecord> records) {
+        if (columns.isEmpty()) {
+            return;
+        }
+        for (SourceRecord record : records) {
+            Object row = record.value() instanceof Struct change && change.schema().field("after") != null && change.get("after") != null ? change.get("after") : record.key();
+            if (row instanceof Struct struct) {
+                addHeader(record, struct);
+            }
+        }
+    }
+
+    private void addHeader(SourceRecord record, Struct row) {
+        String header = "";
+        for (Field field : byRow.computeIfAbsent(row.schema(), schema -> schema.fields().stream().filter(column -> columns.contains(column.schema())).toList())) {
+            if (row.getWithoutDefault(field.name()) instanceof Long value && value < 0) {
+                header += (header.isEmpty() ? "" : "&") + URLEncoder.encode(field.name(), StandardCharsets.UTF_8) + "=" + Long.toUnsignedString(value);
+                warnings.add("column " + field.name() + " in topic " + record.topic() + " has BIGINT UNSIGNED values of 2^63 and more, which all readers but the JDBC sink see as"
+                        + " negative numbers; set bigint.unsigned.handling.mode=precise");
+            }
+        }
+        if (!header.isEmpty()) {
+            record.headers().addString(HEADER, header);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.millrace.cdc.binlog.hook;
+
+import io.debezium.connector.binlog.BinlogConnectorConfig;
+import io.debezium.connector.binlog.jdbc.BinlogFieldReader;
+import io.debezium.relational.Column;
+import io.debezium.relational.Table;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Timestamp;
+import java.sql.Types;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.GregorianCalendar;
+
+/**
+ * Reads DATETIME values of snapshots as the column has them. Debezium passes them through the JVM's calendar, which lacks an hour each spring in many time zones and ten
+ * days of 1582.
+ */
+final class ExactReader extends BinlogFieldReader {
+
+    private final BinlogFieldReader debezium;
+
+    ExactReader(BinlogConnectorConfig config, BinlogFieldReader debezium) {
+        super(config);
+        this.debezium = debezium;
+    }
+
+    @Override
+    public Object readField(ResultSet row, int index, Column column, Table table) throws SQLException {
+        Object value = debezium.readField(row, index, column, table);
+        if (column.jdbcType() != Types.TIMESTAMP || !(value instanceof Timestamp time) || !mayHaveMoved(time)) {
+            return value;
+        }
+        return LocalDateTime.ofInstant(row.getTimestamp(index, GregorianCalendar.from(Instant.EPOCH.atZone(ZoneOffset.UTC))).toInstant(), ZoneOffset.UTC);
+    }
+
+    private static boolean mayHaveMoved(Timestamp time) {
+        Instant instant = time.toInstant();
+        ZoneOffsetTransition last = ZoneId.systemDefault().getRules().previousTransition(instant.plusNanos(1));
+        return time.toLocalDateTime().getYear() == 1582 || last != null && last.isGap() && instant.isBefore(last.getInstant().plus(last.getDuration()));
+    }
+
+    // Only the superclass's readField calls the following.
+
+    @Override
+    protected Object readTimeField(ResultSet row, int index, Column column, Table table) throws SQLException {
+        return readField(row, index, column, table);
+    }
+
+    @Override
+    protected Object readDateField(ResultSet row, int index, Column column, Table table) throws SQLException {
+        return readField(row, index, column, table);
+    }
+
+    @Override
+    protected Object readTimestampField(ResultSet row, int index, Column column, Table table) throws SQLException {
+        return readField(row, index, column, table);
+    }
+
+    @Override
+    protected String getCharacterSet(Column column) {
+        return getCharsetRegistry().getJavaEncodingForCharSet(column.charsetName());
+    }
+}

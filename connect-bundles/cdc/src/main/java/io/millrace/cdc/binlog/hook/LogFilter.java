@@ -1,0 +1,266 @@
+package io.millrace.cdc.binlog.hook;
+
+import com.github.shyiko.mysql.binlog.BinaryLogClient;
+import com.github.shyiko.mysql.binlog.BinaryLogClient.EventListener;
+import com.github.shyiko.mysql.binlog.event.DeleteRowsEventData;
+import com.github.shyiko.mysql.binlog.event.Event;
+import com.github.shyiko.mysql.binlog.event.EventData;
+import com.github.shyiko.mysql.binlog.event.EventHeaderV4;
+import com.github.shyiko.mysql.binlog.event.EventType;
+import com.github.shyiko.mysql.binlog.event.MariadbGtidEventData;
+import com.github.shyiko.mysql.binlog.event.QueryEventData;
+import com.github.shyiko.mysql.binlog.event.TableMapEventData;
+import com.github.shyiko.mysql.binlog.event.TransactionPayloadEventData;
+import com.github.shyiko.mysql.binlog.event.UpdateRowsEventData;
+import com.github.shyiko.mysql.binlog.event.WriteRowsEventData;
+import com.github.shyiko.mysql.binlog.event.XAPrepareEventData;
+import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
+import io.debezium.bean.StandardBeanNames;
+import io.debezium.config.CommonConnectorConfig;
+import io.debezium.connector.binlog.BinlogChangeRecordEmitter;
+import io.debezium.connector.binlog.BinlogConnectorConfig;
+import io.debezium.connector.binlog.BinlogPartition;
+import io.debezium.connector.binlog.BinlogStreamingChangeEventSource;
+import io.debezium.data.Envelope.Operation;
+import io.debezium.pipeline.ChangeEventSourceCoordinator;
+import io.debezium.pipeline.ErrorHandler;
+import io.debezium.pipeline.EventDispatcher;
+import io.debezium.pipeline.signal.SignalProcessor;
+import io.debezium.pipeline.signal.SignalRecord;
+import io.debezium.pipeline.spi.Offsets;
+import io.debezium.relational.RelationalDatabaseSchema;
+import io.debezium.relational.Table;
+import io.debezium.relational.TableId;
+import io.debezium.util.Clock;
+import io.millrace.cdc.binlog.CaptureLink;
+import io.millrace.cdc.binlog.Internals;
+import io.millrace.cdc.binlog.SqlStatement;
+import io.millrace.cdc.stream.StreamSignals;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.connect.errors.ConnectException;
+
+/**
+ * Stands between the binary log client and Debezium's listeners, for what Debezium would pass over in silence. It also turns any failure of the reading thread into a
+ * failure of the task. For that thread.
+ */
+public final class LogFilter implements EventListener {
+
+    private static final Pattern XA = Pattern.compile("XA (START|END|COMMIT|ROLLBACK) (\\S+).*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    private static final int MARIADB_DDL = 32;
+    private static final int MARIADB_PREPARED_XA = 64;
+    private static final int IGNORABLE = 0x80;
+
+    private final List<EventListener> listeners = new ArrayList<>();
+    private final EventDispatcher<BinlogPartition, TableId> dispatcher;
+    private final BinlogStreamingChangeEventSource<?, ?> source;
+    private final BinlogConnectorConfig config;
+    private final ErrorHandler errors;
+    private final SignalProcessor<?, ?> processor;
+    private final StreamSignals signals;
+    private final CaptureLink link;
+    private final RelationalDatabaseSchema schema;
+    private final TableStatements statements;
+    private final XaTransactions xa = new XaTransactions();
+    /** The captured tables of the current transaction, and those of them that are system-versioned, by their numbers in the log. */
+    private final Map<Long, TableId> tables = new HashMap<>();
+    private final Set<Long> versioned = new HashSet<>();
+    private boolean ddl;
+    private boolean topicsUnchecked;
+
+    @SuppressWarnings("unchecked") // The dispatcher of a binlog connector has these types.
+    public LogFilter(EventDispatcher<?, ?> dispatcher, ChangeEventSourceCoordinator<?, ?> coordinator, BinlogStreamingChangeEventSource<?, ?> source, CommonConnectorConfig config) {
+        this.dispatcher = (EventDispatcher<BinlogPartition, TableId>) dispatcher;
+        this.source = source;
+        this.config = (BinlogConnectorConfig) config;
+        this.errors = coordinator.getErrorHandler();
+        this.processor = coordinator.getSignalProcessor(null).orElseThrow();
+        this.signals = processor.getSignalChannel(StreamSignals.class);
+        this.link = SchemaHook.link(config);
+        this.schema = config.getBeanRegistry().lookupByName(StandardBeanNames.DATABASE_SCHEMA, RelationalDatabaseSchema.class);
+        this.statements = new TableStatements(schema, this.config.getTableFilters().dataCollectionFilter(), link);
+        try {
+            if (dispatcher.getIncrementalSnapshotChangeEventSource() != null) {
+                ExactSelect.installIn(dispatcher.getIncrementalSnapshotChangeEventSource(), this.config);
+            }
+        } catch (ReflectiveOperationException | LinkageError e) {
+            link.warnings().add(Internals.unsupported("rows that are sent again may have rounded FLOAT values", e));
+        }
+    }
+
+    /** Takes the place of the client's listeners; Debezium has registered its own when the client connects. */
+    public void takeOver(BinaryLogClient client) {
+        for (EventListener listener : List.copyOf(client.getEventListeners())) {
+            client.unregisterEventListener(listener);
+            if (listener != this) {
+                listeners.add(listener);
+            }
+        }
+        client.registerEventListener(this);
+    }
+
+    @Override
+    public void onEvent(Event event) {
+        if (errors.getProducerThrowable() != null) {
+            return;
+        }
+        try {
+            handle(event, this::forward);
+            if (errors.getProducerThrowable() == null) {
+                requestResends();
+                // After Debezium: a chunk is complete when the next event tells that nothing has changed meanwhile.
+                signals.heed(processor);
+            }
+        } catch (RuntimeException | Error e) {
+            // The client would log an exception and go on; an error would end its thread unnoticed.
+            errors.setProducerThrowable(e);
+        }
+    }
+
+    private void forward(Event event) {
+        for (EventListener listener : listeners) {
+            listener.onEvent(event);
+        }
+    }
+
+    private void handle(Event event, Consumer<Event> next) {
+        EventData data = event.getData() instanceof EventDeserializer.EventDataWrapper wrapper ? wrapper.getInternal() : event.getData();
+        switch (data) {
+            case WriteRowsEventData rows -> rows(rows.getTableId(), event, next);
+            case UpdateRowsEventData rows -> rows(rows.getTableId(), event, next);
+            case DeleteRowsEventData rows -> rows(rows.getTableId(), event, next);
+            case QueryEventData query -> query(query, () -> next.accept(event));
+            case null, default -> {
+                inspect(event, data);
+                next.accept(event);
+            }
+        }
+    }
+
+    private void inspect(Event event, EventData data) {
+        switch (data) {
+            case TableMapEventData map -> map(map);
+            case MariadbGtidEventData gtid -> {
+                begin((gtid.getFlags() & MARIADB_PREPARED_XA) != 0);
+                ddl = (gtid.getFlags() & MARIADB_DDL) != 0;
+            }
+            case XAPrepareEventData prepare -> xa.prepare(prepare.isOnePhase());
+            // Debezium unpacks it by itself.
+            case TransactionPayloadEventData payload -> payload.getUncompressedEvents().forEach(inner -> handle(inner, _ -> { }));
+            case null, default -> requireReadable(event.getHeader());
+        }
+    }
+
+    private void begin(boolean isXa) {
+        tables.clear();
+        versioned.clear();
+        xa.begin(isXa);
+    }
+
+    private void map(TableMapEventData map) {
+        TableId id = new TableId(map.getDatabase(), null, map.getTable());
+        Table table = schema.tableFor(id);
+        if (table == null) {
+            return;
+        }
+        if (topicsUnchecked) {
+            statements.requireOwnTopics();
+            topicsUnchecked = false;
+        }
+        tables.put(map.getTableId(), id);
+        if (VersionedRows.describes(map, table.columns().size())) {
+            versioned.add(map.getTableId());
+        }
+    }
+
+    private void rows(long number, Event event, Consumer<Event> next) {
+        TableId table = tables.get(number);
+        for (Event rows : versioned.contains(number) ? VersionedRows.current(event) : List.of(event)) {
+            if (table != null) {
+                xa.rows(table, rows);
+            }
+            next.accept(rows);
+        }
+    }
+
+    /** Both settings can be changed while the capture runs, and the second by any session. */
+    private void requireReadable(EventHeaderV4 header) {
+        EventType type = header.getEventType();
+        boolean unknown = (type == null || type == EventType.UNKNOWN) && (header.getFlags() & IGNORABLE) == 0;
+        if ((unknown || type == EventType.PARTIAL_UPDATE_ROWS_EVENT) && !tables.isEmpty()) {
+            throw new ConnectException("the binary log has changes of " + tables.values() + " that Debezium cannot read, because they were written with "
+                    + (unknown ? "log_bin_compress=ON" : "binlog_row_value_options=PARTIAL_JSON") + "; turn that off, then stop the connector, delete its offsets and resume it");
+        }
+        if (unknown && ddl) {
+            link.warnings().add("the binary log has a compressed statement that Debezium cannot read; set log_bin_compress=OFF, and if a captured table was altered, stop the"
+                    + " connector, delete its offsets and resume it");
+        }
+    }
+
+    private void query(QueryEventData query, Runnable next) {
+        String sql = query.getSql().strip();
+        Matcher step = XA.matcher(sql);
+        if (sql.equalsIgnoreCase("BEGIN")) {
+            begin(false);
+        } else if (step.matches()) {
+            xaStep(step.group(1).toUpperCase(Locale.ROOT), step.group(2));
+        } else if (!sql.equalsIgnoreCase("COMMIT")) {
+            SqlStatement statement = new SqlStatement(sql, query.getDatabase());
+            statements.handle(statement, next);
+            topicsUnchecked |= !statement.tables().isEmpty();
+            return;
+        }
+        next.run();
+    }
+
+    private void xaStep(String step, String xid) {
+        switch (step) {
+            case "START" -> begin(true);
+            case "END" -> xa.end(xid);
+            case "COMMIT" -> xa.finish(xid);
+            default -> xa.finish(xid).ifPresentOrElse(changes -> changes.forEach(this::dispatch), () -> link.warnings().add("XA transaction " + xid + " was rolled back, but it was"
+                    + " prepared before this task started or is too large to undo; if it changed captured tables, their copies may still have those changes"));
+        }
+    }
+
+    private void dispatch(XaTransactions.Change change) {
+        Operation operation = change.before() == null ? Operation.CREATE : change.after() == null ? Operation.DELETE : Operation.UPDATE;
+        BinlogPartition partition = (BinlogPartition) config.getBeanRegistry().lookupByName(StandardBeanNames.OFFSETS, Offsets.class).getTheOnlyPartition();
+        source.getOffsetContext().event(change.table(), Clock.system().currentTime());
+        try {
+            dispatcher.dispatchDataChangeEvent(partition, change.table(),
+                    new BinlogChangeRecordEmitter<>(partition, source.getOffsetContext(), Clock.system(), operation, change.before(), change.after(), config));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ConnectException("interrupted while an XA transaction was undone", e);
+        }
+    }
+
+    private void requestResends() {
+        if (link.resends().isEmpty() || signals.isWaiting() || source.getOffsetContext().getIncrementalSnapshotContext().snapshotRunning()) {
+            return;
+        }
+        for (SqlStatement.Name table : link.resends().request(System.nanoTime() / 1_000_000)) {
+            if (statements.definition(table) == null) {
+                link.resends().forget(table);
+            } else if (dispatcher.getIncrementalSnapshotChangeEventSource() == null) {
+                link.resends().forget(table);
+                link.warnings().add("ALTER TABLE has changed the rows of " + table + ", and its copies are outdated; sending them again needs gtid_mode=ON or signal.data.collection");
+            } else {
+                // Every character as an escape of regular expressions, which needs no further quoting in JSON.
+                String pattern = table.toString().codePoints().mapToObj(c -> "\\\\x{" + Integer.toHexString(c) + "}").collect(Collectors.joining());
+                signals.send(new SignalRecord(UUID.randomUUID().toString(), "execute-snapshot", "{\"type\": \"incremental\", \"data-collections\": [\"" + pattern + "\"]}", Map.of()));
+            }
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.millrace.cdc.binlog.hook;
+
+import io.debezium.relational.Column;
+import io.debezium.relational.RelationalDatabaseSchema;
+import io.debezium.relational.Table;
+import io.debezium.relational.Tables;
+import io.millrace.cdc.Warnings;
+import io.millrace.cdc.binlog.CaptureLink;
+import io.millrace.cdc.binlog.SqlStatement;
+import io.millrace.cdc.binlog.SqlStatement.Name;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reacts to statements that change the rows of captured tables without row events: has the rows sent again, or warns. For the thread that reads the log. */
+final class TableStatements {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TableStatements.class);
+    private static final List<String> INTEGERS = List.of("TINYINT", "SMALLINT", "MEDIUMINT", "INT", "INTEGER", "BIGINT");
+
+    private final RelationalDatabaseSchema schema;
+    private final Tables.TableFilter captured;
+    private final CaptureLink link;
+
+    TableStatements(RelationalDatabaseSchema schema, Tables.TableFilter captured, CaptureLink link) {
+        this.schema = schema;
+        this.captured = captured;
+        this.link = link;
+    }
+
+    /** @param apply hands the statement to Debezium */
+    void handle(SqlStatement statement, Runnable apply) {
+        warn(statement);
+        Map<Name, Table> before = new HashMap<>();
+        // Before Debezium moves on, so that no position after the statement is stored without them.
+        if (link.takesRows()) {
+            captured(statement.tables()).filter(link.resends()::contains).forEach(link.resends()::want);
+            captured(statement.filled()).forEach(link.resends()::want);
+            captured(statement.redefined()).filter(link.resends()::want).forEach(table -> before.put(table, definition(table)));
+        }
+        apply.run();
+        before.forEach((table, old) -> {
+            if (old != null && definition(table) != null && keepsValues(old, definition(table))) {
+                link.resends().forget(table);
+            }
+        });
+        captured(statement.tables()).filter(link.resends()::contains).forEach(table -> LOG.info("the rows of {} are sent again, because its definition has changed", table));
+    }
+
+    /** To be called before Debezium sees rows of a table that may be new. */
+    void requireOwnTopics() {
+        CaptureLink.requireOwnTopics(link.settings(), schema.tableIds().stream().filter(captured::isIncluded).map(id -> new Name(id.catalog(), id.table())).toList());
+    }
+
+    private void warn(SqlStatement statement) {
+        Warnings warnings = link.warnings();
+        if (statement.truncates() && !link.settings().containsKey("skipped.operations")) {
+            captured(statement.tables()).forEach(table -> warnings.add(Warnings.skippedTruncate(table.toString())));
+        }
+        captured(statement.emptied()).filter(table -> definition(table) != null)
+                .forEach(table -> warnings.add(Warnings.rowsRemain("table " + table + " or one of its partitions was dropped or replaced")));
+        if (statement.changesRows()) {
+            captured(statement.mentioned()).filter(table -> definition(table) != null).forEach(table -> warnings.add("changes that may concern " + table
+                    + " were logged as a statement and are lost; find the session that sets binlog_format to STATEMENT or MIXED, and send the rows again with millrace capture snapshot"));
+        } else if (statement.cascades()) {
+            captured(statement.tables()).forEach(table -> warnings.add(CaptureLink.cascade(table.toString())));
+        }
+    }
+
+    private Stream<Name> captured(Collection<Name> tables) {
+        return tables.stream().distinct().filter(table -> captured.isIncluded(SchemaHook.id(table)));
+    }
+
+    Table definition(Name table) {
+        return schema.tableFor(SchemaHook.id(table));
+    }
+
+    /** Equal definitions prove nothing: after a restart, Debezium may know the new one already. */
+    private static boolean keepsValues(Table before, Table after) {
+        return !before.equals(after) && after.columns().stream().allMatch(column -> {
+            Column old = before.columnWithName(column.name());
+            return old != null && old.name().equals(column.name()) && (column.isOptional() || !old.isOptional()) && widens(old, column);
+        });
+    }
+
+    private static boolean widens(Column old, Column now) {
+        if (INTEGERS.contains(old.typeName())) {
+            return INTEGERS.indexOf(now.typeName()) >= INTEGERS.indexOf(old.typeName());
+        }
+        return old.typeName().equals(now.typeName()) && old.scale().equals(now.scale()) && Objects.equals(old.charsetName(), now.charsetName())
+                && Objects.equals(old.enumValues(), now.enumValues()) && (old.length() == now.length() || old.length() < now.length() && old.typeName().startsWith("VAR"));
+    }
+}

@@ -1,0 +1,22 @@
+package io.millrace.cdc.stream;
+
+import io.debezium.schema.AbstractTopicNamingStrategy;
+import io.debezium.spi.schema.DataCollectionId;
+import java.util.List;
+import java.util.Properties;
+
+/** Topic names with {@link TableTopics#escape}. Debezium creates it by its name, for PostgreSQL and in the plugins for MariaDB and MySQL. */
+public final class EscapedTopicNames extends AbstractTopicNamingStrategy<DataCollectionId> {
+
+    public EscapedTopicNames(Properties settings) {
+        super(settings);
+    }
+
+    @Override
+    public String dataChangeTopic(DataCollectionId id) {
+        return topicNames.computeIfAbsent(id, _ -> {
+            List<String> parts = id.parts().stream().filter(part -> part != null && !part.isEmpty()).map(TableTopics::escape).toList();
+            return sanitizedTopicName(prefix + delimiter + String.join(delimiter, parts.subList(Math.max(0, parts.size() - 2), parts.size())));
+        });
+    }
+}

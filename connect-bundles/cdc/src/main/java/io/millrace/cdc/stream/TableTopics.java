@@ -1,0 +1,53 @@
+package io.millrace.cdc.stream;
+
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigException;
+
+/** Keeps two tables from sharing a topic because a topic's name cannot have all the characters of theirs. */
+public final class TableTopics {
+
+    public static final String ESCAPE = "topic.name.escape";
+    public static final String ESCAPE_DOC = "Write characters of schema and table names that a topic cannot have as _uXXXX instead of _, so that no two tables share a topic";
+
+    private static final String STRATEGY = "topic.naming.strategy";
+    private static final String ESCAPING = TableTopics.class.getPackageName() + ".EscapedTopicNames";
+    private static final int MAX_LENGTH = 249;
+    private static final Pattern TO_ESCAPE = Pattern.compile("[^A-Za-z0-9_-]|_(?=u[0-9a-f]{4})");
+
+    private TableTopics() {}
+
+    /** Sets Debezium's naming strategy if the user asks for escaping. */
+    public static void configure(Map<String, String> given, Map<String, String> debezium) {
+        if (Boolean.parseBoolean(given.getOrDefault(ESCAPE, "").strip())) {
+            if (given.containsKey(STRATEGY)) {
+                throw new ConfigException(ESCAPE + "=true has no effect with a " + STRATEGY + " of your own; remove one of them");
+            }
+            debezium.put(STRATEGY, ESCAPING);
+        }
+    }
+
+    /** Different names stay different. */
+    public static String escape(String name) {
+        return TO_ESCAPE.matcher(name).replaceAll(found -> found.group().chars().mapToObj(unit -> "_u" + HexFormat.of().toHexDigits((char) unit)).collect(Collectors.joining()));
+    }
+
+    /** @return null if a naming strategy of the user's decides */
+    public static String topic(Map<String, String> debezium, String schema, String table) {
+        String strategy = debezium.get(STRATEGY);
+        boolean escapes = ESCAPING.equals(strategy);
+        if (strategy != null && !escapes && !strategy.equals(TableTopics.class.getPackageName() + ".TopicNames")) {
+            return null;
+        }
+        String name = String.join(debezium.getOrDefault("topic.delimiter", "."), debezium.getOrDefault("topic.prefix", ""), escapes ? escape(schema) : schema,
+                escapes ? escape(table) : table).replaceAll("[^A-Za-z0-9._-]", "_");
+        return name.substring(0, Math.min(name.length(), MAX_LENGTH));
+    }
+
+    /** Why a table cannot be captured together with another. */
+    public static String collision(String topic, String other) {
+        return "it would share the topic " + topic + " with " + other + ", and their rows would overwrite each other; set " + ESCAPE + "=true, or capture only one of them";
+    }
+}
