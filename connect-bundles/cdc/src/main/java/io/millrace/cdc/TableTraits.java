@@ -23,7 +23,7 @@ record TableTraits(long oid, boolean uncoveredKey, boolean deferrable, List<Stri
     private static final String QUERY = """
             SELECT n.nspname, c.relname, c.oid::bigint,
                 c.relreplident = 'i' AND EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = c.oid AND i.indisreplident
-                    AND NOT (i.indkey::int2[])[0:coalesce((to_jsonb(i) ->> 'indnkeyatts')::int, i.indnatts) - 1] @> k.conkey),
+                    AND NOT (i.indkey::int2[])[0:coalesce((to_jsonb(i) ->> 'indnkeyatts')::int, i.indnatts) - 1] OPERATOR(pg_catalog.@>) k.conkey),
                 coalesce(k.condeferrable, false), coalesce(g.names, '{}'), c.relkind = 'r' AND EXISTS (SELECT 1 FROM pg_inherits WHERE inhparent = c.oid)
             FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_constraint k ON k.conrelid = c.oid AND k.contype = 'p'
             LEFT JOIN LATERAL (SELECT array_agg(attname::text ORDER BY attnum) FROM pg_attribute a WHERE attrelid = c.oid AND atthasdef AND NOT attisdropped

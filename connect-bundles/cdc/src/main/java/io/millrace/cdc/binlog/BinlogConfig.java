@@ -110,6 +110,11 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
         defaults.put("executor.shutdown.timeout.ms", "1000");
         defaults.put("signal.poll.interval.ms", "500");
         defaults.put("incremental.snapshot.chunk.size", "8192");
+        if (address.kind() == Kind.MARIADB) {
+            // Otherwise the driver reads a TIMESTAMP of the session's time zone as one of the JVM's.
+            defaults.put("driver.timezone", "UTC");
+            defaults.put("driver.preserveInstants", "true");
+        }
         if (signalTable) {
             defaults.put(SIGNALS, "source");
         } else if (address.kind() == Kind.MARIADB) {

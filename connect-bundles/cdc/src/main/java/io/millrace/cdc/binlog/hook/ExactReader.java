@@ -31,10 +31,12 @@ final class ExactReader extends BinlogFieldReader {
     @Override
     public Object readField(ResultSet row, int index, Column column, Table table) throws SQLException {
         Object value = debezium.readField(row, index, column, table);
-        if (column.jdbcType() != Types.TIMESTAMP || !(value instanceof Timestamp time) || !mayHaveMoved(time)) {
+        if (column.jdbcType() != Types.TIMESTAMP || !(value instanceof Timestamp time)) {
             return value;
         }
-        return LocalDateTime.ofInstant(row.getTimestamp(index, GregorianCalendar.from(Instant.EPOCH.atZone(ZoneOffset.UTC))).toInstant(), ZoneOffset.UTC);
+        // Never a Timestamp: as the bound of a chunk, the driver would convert it to the session's zone.
+        return !mayHaveMoved(time) ? time.toLocalDateTime()
+                : LocalDateTime.ofInstant(row.getTimestamp(index, GregorianCalendar.from(Instant.EPOCH.atZone(ZoneOffset.UTC))).toInstant(), ZoneOffset.UTC);
     }
 
     private static boolean mayHaveMoved(Timestamp time) {
