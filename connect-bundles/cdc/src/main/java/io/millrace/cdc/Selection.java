@@ -84,7 +84,6 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
         if (tables.isEmpty()) {
             throw new ConnectException("no table can be captured: " + told(leftOut));
         }
-        leaveOutGenerated(tables, debezium);
         OwnRows.configure(tables, debezium);
         return new Selection(tables, tables.stream().flatMap(table -> all.leaves(table).stream()).toList(), leftOut, debezium);
     }
@@ -122,12 +121,10 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
                 .anyMatch(entry -> Pattern.compile(entry.substring(0, entry.indexOf(':')).strip(), Pattern.CASE_INSENSITIVE).matcher(table.name().toString()).matches());
     }
 
-    /** Only snapshots would have them, and copies would keep those values forever. */
-    private static void leaveOutGenerated(List<Table> tables, Map<String, String> debezium) {
-        if (CaptureConfig.streams(debezium) && debezium.getOrDefault("column.include.list", "").isBlank()) {
-            tables.forEach(table -> table.traits().generated().forEach(column -> debezium.merge("column.exclude.list",
-                    new Table.Name(table.name().toString(), column).pattern(), (others, own) -> others.isBlank() ? own : others + "," + own)));
-        }
+    /** Its generated columns that the settings do not exclude. */
+    private List<String> generated(Table table) {
+        return table.traits().generated().stream().filter(column -> new PostgresConnectorConfig(Configuration.from(debezium)).getColumnFilter()
+                .matches(null, table.name().schema(), table.name().table(), column)).toList();
     }
 
     /** What the capture will not carry although it can run. */
@@ -150,9 +147,10 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
                 warnings.add("table " + table.name().quoted() + " has a DEFERRABLE primary key; when a transaction shifts or swaps keys, copies lose rows until they are sent again"
                         + " with millrace capture snapshot: make the key NOT DEFERRABLE, or name other unique columns in message.key.columns");
             }
-            if (!table.traits().generated().isEmpty()) {
-                warnings.add("the server's log does not have the generated columns " + table.traits().generated() + " of " + table.name().quoted()
-                        + ", so they are not captured; define them as generated in copies");
+            List<String> generated = generated(table);
+            if (!generated.isEmpty()) {
+                warnings.add("the server's log does not have the generated columns " + generated + " of " + table.name().quoted()
+                        + ", so only snapshots have them and copies keep outdated values; define them as generated in copies, and name them in column.exclude.list");
             }
         }
         return warnings;

@@ -38,16 +38,17 @@ class LogGapsIT {
     }
 
     @Test
-    void snapshotsHaveNeitherTheRowsOfChildTablesNorGeneratedColumns() throws Exception {
+    void snapshotsLackTheRowsOfChildTablesAndGeneratedColumnsAreNamedUnlessExcluded() throws Exception {
         Server.run("CREATE TABLE elder (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)", "CREATE TABLE heir () INHERITS (elder)", "INSERT INTO heir VALUES (1)",
                 "INSERT INTO elder VALUES (2)");
-        try (Capture capture = Capture.of("elder", "public.elder").start()) {
+        assertThat(Capture.of("elder", "public.elder").told()).contains("generated columns [twice] of public.elder");
+        try (Capture capture = Capture.of("elder", "public.elder").with(Map.of("column.exclude.list", "public.elder.twice")).start()) {
             capture.runUntil(() -> RunningCapture.find("elder").orElseThrow().readsChanges());
             Server.run("INSERT INTO elder VALUES (3)");
             assertThat(rows(capture.take("elder.public.elder", 2))).containsExactly("Struct{id=2}", "Struct{id=3}");
             capture.signal(Map.of());
             assertThat(rows(capture.take("elder.public.elder", 2))).containsExactly("Struct{id=2}", "Struct{id=3}");
-            assertThat(capture.warnings()).singleElement().asString().contains("[twice]", "public.elder");
+            assertThat(capture.warnings()).isEmpty();
         }
     }
 
