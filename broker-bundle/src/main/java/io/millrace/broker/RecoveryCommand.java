@@ -54,7 +54,7 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
                       1. Start this node.
                       2. On every other survivor, run 'millrace cluster recover --rejoin --force' and start it with --join.
                       3. Start new nodes with --join, and unregister the lost ones with 'kafka-cluster unregister --id N'.
-                      4. For partitions that are still offline, accept the loss with 'kafka-leader-election --election-type unclean'."""
+                      4. For partitions that are still offline, accept the loss with 'millrace cluster elect --unclean'."""
                     .formatted(backup));
         }
     }
