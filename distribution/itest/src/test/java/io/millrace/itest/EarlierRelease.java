@@ -26,7 +26,8 @@ final class EarlierRelease {
         Path built = sources.resolve("built");
         if (Files.notExists(built)) {
             String archive = Files.createDirectories(sources).resolve("sources.tar").toString();
-            run("git", "-C", PROJECT.toString(), "archive", "--output", archive, commit);
+            // The suite may run as root in another user's clone.
+            run("git", "-c", "safe.directory=" + PROJECT, "-C", PROJECT.toString(), "archive", "--output", archive, commit);
             run("tar", "-xf", archive, "-C", sources.toString());
             run("sh", "-c", "cd \"$0\" && ./mvnw -q -B -Dquick -DskipLint -pl distribution/assembly -am package", sources.toString());
             Files.createFile(built);

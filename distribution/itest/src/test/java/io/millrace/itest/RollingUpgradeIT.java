@@ -49,7 +49,6 @@ class RollingUpgradeIT {
                 // While the next node is down, the majority consists of one node of each release.
                 restart(1, earlier, workload);
                 restart(1, Millrace.home(), workload);
-                restart(0, Millrace.home(), workload);
                 assertThat(metadataVersion(0)).as("while a node of the earlier release is left").isZero();
                 restart(2, Millrace.home(), workload);
                 nodes.getFirst().await("the metadata version to rise", Duration.ofSeconds(120), () -> metadataVersion(0) > 0);
