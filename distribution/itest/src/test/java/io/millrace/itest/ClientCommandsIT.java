@@ -85,7 +85,7 @@ class ClientCommandsIT {
         type(0, "millrace start --background --secure --etc etc --listen 127.0.0.1:" + kafka + " --http 127.0.0.1:" + http);
         try {
             type(0, "echo secret-1234 | millrace user add ann --password-stdin --write stock,orders --transactional-id 'ann-*'");
-            assertThat(type(0, "millrace user list")).contains("ann    topic orders: write, create; topic stock: write, create; transactional-id ann-*: write");
+            assertThat(type(0, "millrace user list --rights")).contains("ann    topic orders: write, create; topic stock: write, create; transactional-id ann-*: write");
             String login = " --url https://localhost:" + http + " --user ann:secret-1234 --ca etc/tls/ca.crt";
             type(0, "millrace produce orders tea" + login);
             try (KafkaProducer<byte[], byte[]> producer = producer(Map.of("bootstrap.servers", "localhost:" + kafka, "transactional.id", "ann-1", "security.protocol", "SASL_SSL",

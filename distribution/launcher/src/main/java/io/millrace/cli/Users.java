@@ -38,9 +38,11 @@ final class Users implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List users, each with the ACLs that name it. Super users need none.")
-    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = "--names", description = "Only the names.") boolean namesOnly)
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List users; on a terminal, each with the ACLs that name it. Super users need none.")
+    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = "--rights", description = "Show the ACLs in a pipe or file, too.") boolean rights)
             throws IOException, InterruptedException {
+        // Scripts read one name from each line.
+        boolean namesOnly = !rights && !output.isJson() && !Terminal.showsOutput();
         List<String> names = ((List<?>) target.ownNode().get("/users")).stream().map(String::valueOf).toList();
         Collection<AclBinding> acls = namesOnly || names.isEmpty() ? null : acls(target);
         int width = names.stream().mapToInt(String::length).max().orElse(0);
