@@ -131,13 +131,17 @@ final class Canaries {
     List<String> found(SecuredNode node, List<String> responses) throws Exception {
         List<String> texts = new ArrayList<>(responses.stream().map(Canaries::withoutShownConfiguration).toList());
         texts.add(node.succeed("GET", "/metrics", ""));
+        List<String> lines = new ArrayList<>();
         try (Stream<Path> logs = Files.list(node.file("data/logs"))) {
             for (Path log : logs.toList()) {
-                texts.addAll(Files.readAllLines(log));
+                // Its last line may be cut in the middle of a character.
+                lines.addAll(Files.readAllLines(log, StandardCharsets.ISO_8859_1));
             }
         }
-        assertThat(Files.readString(node.file("data/logs/millrace.log"))).as("what the plugins failed with")
-                .contains("/absent/" + IN_FILE, "Invalid value ${env:CANARY}");
+        for (String failure : List.of("/absent/" + IN_FILE, "Invalid value ${env:CANARY}")) {
+            assertThat(lines.stream().anyMatch(line -> line.contains(failure))).as("a log has " + failure).isTrue();
+        }
+        texts.addAll(lines);
         List<String> secrets = List.of(ANY, node.password(ADMIN), node.password(AccessTable.READER),
                 Files.readString(node.file("data/run/rest.secret")), Files.readAllLines(node.file("etc/tls/node.key")).get(2));
         return texts.stream().flatMap(text -> secrets.stream().filter(text::contains).map(text::indexOf)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.itest.AccessTable.Setting;
 import io.millrace.testing.Suite;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ class SecuredNodeIT {
             AccessTable table = new AccessTable(node, Setting.DEFAULT);
             List<String> responses = canaries.provoke(node, table);
             checkUsersAndTheirHosts(node);
+            checkThatARefusedProducerIsClosed(node);
             SoftAssertions softly = new SoftAssertions();
             softly.assertThat(table.violations(responses)).as("responses that the table does not allow").isEmpty();
             softly.assertThat(canaries.found(node, responses)).as("secrets that were shown").isEmpty();
@@ -91,6 +93,15 @@ class SecuredNodeIT {
         }
         node.addUser("roaming", "");
         assertThat(node.send("roaming", "GET", targets.getFirst(), "").statusCode()).as("the next user of that name").isEqualTo(403);
+    }
+
+    /** It would go on asking for a producer id, thousands of times a minute. */
+    private static void checkThatARefusedProducerIsClosed(SecuredNode node) throws Exception {
+        node.succeed("PUT", "/admin/loggers/org.apache.kafka.clients.producer.KafkaProducer", "{\"level\": \"INFO\"}");
+        assertThat(node.send(AccessTable.READER, "POST", "/topics/orders", "{\"records\": [{\"value\": 1}]}").statusCode())
+                .isEqualTo(403);
+        node.await("the producer to be closed", () -> Files.readString(node.file("data/logs/millrace.log"), StandardCharsets.ISO_8859_1)
+                .contains("clientId=http-producer] Closing the Kafka producer"));
     }
 
     @ParameterizedTest

@@ -106,6 +106,9 @@ final class CallersResource implements HttpResource, AutoCloseable {
             synchronized (this) {
                 own.requests--;
                 own.usedAt = System.nanoTime();
+                if (own.requests == 0) {
+                    own.clients.dropUnusedProducers();
+                }
             }
         }
     }

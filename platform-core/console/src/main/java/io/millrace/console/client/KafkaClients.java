@@ -106,6 +106,24 @@ public final class KafkaClients implements AutoCloseable {
         return make(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
     }
 
+    /**
+     * Call while no request uses them. A producer whose user may write to no topic asks for a producer id again and again
+     * without a pause, so one that has never sent a record is not kept.
+     */
+    public synchronized void dropUnusedProducers() {
+        producer = keptIfUsed(producer);
+        soleProducer = keptIfUsed(soleProducer);
+    }
+
+    private static Producer<byte[], byte[]> keptIfUsed(Producer<byte[], byte[]> producer) {
+        if (producer == null || producer.metrics().entrySet().stream().anyMatch(metric -> metric.getKey().name().equals("record-send-total")
+                && metric.getValue().metricValue() instanceof Number sent && sent.longValue() > 0)) {
+            return producer;
+        }
+        Thread.ofVirtual().name("http-producer-closing").start(() -> producer.close(Duration.ZERO));
+        return null;
+    }
+
     /** The names of the topics that hold the platform's state. */
     public Set<String> platformTopics() {
         return PlatformTopics.of(broker());
