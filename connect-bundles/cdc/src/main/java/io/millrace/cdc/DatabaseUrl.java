@@ -14,7 +14,7 @@ import org.postgresql.PGProperty;
  * Reads {@code postgresql://user:password@host:port/database?settings} into Debezium's options. The settings may have the names that
  * psql knows or those of the JDBC driver; one that nobody knows is refused, for it may be what keeps a connection safe.
  */
-final class DatabaseUrl {
+public final class DatabaseUrl {
 
     private static final Pattern FORM = Pattern.compile("(?:jdbc:)?postgres(?:ql)?://(?:(?<user>[^:@/?#]*)(?::(?<password>[^@/?#]*))?@)?"
             + "(?<host>\\[[^\\]]+]|[^:/?#@,\\[\\]]+)(?::(?<port>\\d{1,5}))?/(?<database>[^/?#@]+)(?:\\?(?<settings>[^#]*))?");
@@ -29,7 +29,7 @@ final class DatabaseUrl {
     private DatabaseUrl() {}
 
     /** @throws ConfigException saying what to write; the address itself is not repeated, for it holds the password */
-    static Map<String, String> parse(String url) {
+    public static Map<String, String> parse(String url) {
         Matcher parts = FORM.matcher(url.strip());
         if (!parts.matches()) {
             throw malformed(whatIsWrong(url.strip()));

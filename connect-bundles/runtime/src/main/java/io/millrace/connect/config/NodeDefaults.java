@@ -21,9 +21,10 @@ public record NodeDefaults(Map<String, String> converters, boolean topicCreation
     /** @return the configuration as it takes effect */
     public Map<String, String> applied(Map<String, String> config) {
         Map<String, String> applied = new LinkedHashMap<>(config);
+        CopyDefaults.addTo(applied);
         for (String key : CONVERTERS) {
             // Settings of the node's converter are not meant for one that the connector chooses itself.
-            if (config.get(key) == null) {
+            if (applied.get(key) == null) {
                 converters.forEach((name, value) -> {
                     if (name.equals(key) || name.startsWith(key + ".")) {
                         applied.putIfAbsent(name, value);

@@ -1,0 +1,91 @@
+package io.millrace.cdc.copy;
+
+import io.millrace.cdc.Drivers;
+import io.millrace.cdc.copy.database.Sql;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTask;
+
+/** One of a copy's two tasks. They are separate so that a target that is down does not keep the source from discarding its log. */
+public final class CopyTask extends SourceTask {
+
+    static final String READER = "reader";
+    static final String WRITER = "writer";
+    static final String VERSION = "1.0.0";
+
+    /** Only {@link #abort} and {@link #committed} may be called while another thread polls. */
+    interface Role {
+
+        List<SourceRecord> poll() throws SQLException, InterruptedException;
+
+        default void committed(SourceRecord written) {}
+
+        /** Makes a running poll end soon. */
+        void abort();
+
+        /** The next poll starts again from what is committed. */
+        void disconnect();
+    }
+
+    private final AtomicBoolean stopped = new AtomicBoolean();
+    private RunningCopy copy;
+    private String roleName;
+    private volatile Role role;
+
+    @Override
+    public void start(Map<String, String> properties) {
+        CopyConfig config = CopyConfig.of(properties);
+        roleName = properties.get(CopyConfig.ROLE);
+        Map<String, Object> offset = roleName.equals(READER) ? context.offsetStorageReader().offset(LogReader.PARTITION) : null;
+        copy = RunningCopy.acquire(config.name());
+        role = roleName.equals(READER) ? new LogReader(config, copy, offset) : new TargetWriter(config, copy);
+    }
+
+    @Override
+    public synchronized List<SourceRecord> poll() throws InterruptedException {
+        if (stopped.get()) {
+            return null;
+        }
+        try {
+            List<SourceRecord> records = role.poll();
+            copy.report(roleName, null);
+            return records;
+        } catch (SQLException | KafkaException e) {
+            role.disconnect();
+            if (stopped.get()) {
+                return null;
+            }
+            String reason = (roleName.equals(READER) ? "cannot read the source's log: " : "cannot write to the target: ") + Sql.reason(e);
+            copy.report(roleName, reason);
+            throw new RetriableException(reason);
+        }
+    }
+
+    @Override
+    public void commitRecord(SourceRecord written, RecordMetadata metadata) {
+        role.committed(written);
+    }
+
+    @Override
+    public void stop() {
+        if (role != null && stopped.compareAndSet(false, true)) {
+            role.abort();
+            synchronized (this) {
+                role.disconnect();
+            }
+            copy.release();
+            Drivers.deregister();
+        }
+    }
+
+    @Override
+    public String version() {
+        return VERSION;
+    }
+}

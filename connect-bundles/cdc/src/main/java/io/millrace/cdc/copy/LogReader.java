@@ -1,0 +1,149 @@
+package io.millrace.cdc.copy;
+
+import io.millrace.cdc.copy.database.ChangeLog;
+import io.millrace.cdc.copy.database.Connections;
+import io.millrace.cdc.copy.database.Source;
+import io.millrace.cdc.copy.log.Fragments;
+import io.millrace.cdc.copy.log.FrameBuilder;
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The task that reads the source's log into the topic. Its position is an ordinary source offset, committed with the records. */
+final class LogReader implements CopyTask.Role {
+
+    static final Map<String, String> PARTITION = Map.of("copy", "log");
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+    private static final long PROGRESS_NANOS = Duration.ofMillis(200).toNanos();
+    /** A frame that follows a gap in the topic is what reveals the gap. */
+    private static final long HEARTBEAT_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final CopyConfig config;
+    private final RunningCopy copy;
+    private final AtomicLong committed = new AtomicLong();
+    private volatile Connections connections = new Connections();
+    private volatile long epoch;
+    private String server = "";
+    private long position;
+    private long sequence;
+    private boolean finished;
+    private long acknowledged;
+    private long sentNanos;
+    private ChangeLog log;
+    private FrameBuilder frame;
+
+    /** @param offset null for a new copy */
+    LogReader(CopyConfig config, RunningCopy copy, Map<String, Object> offset) {
+        this.config = config;
+        this.copy = copy;
+        if (offset != null) {
+            server = (String) offset.get("server");
+            epoch = ((Number) offset.get("epoch")).longValue();
+            position = ((Number) offset.get("position")).longValue();
+            sequence = ((Number) offset.get("sequence")).longValue();
+            finished = (Boolean) offset.get("finished");
+            committed.set(position);
+        }
+    }
+
+    @Override
+    public List<SourceRecord> poll() throws SQLException, InterruptedException {
+        if (finished) {
+            copy.logRemoved();
+            Thread.sleep(200);
+            return null;
+        }
+        if (copy.isFinished()) {
+            return finish();
+        }
+        if (log == null) {
+            connect();
+            return send();
+        }
+        long durable = committed.get();
+        if (durable > acknowledged) {
+            log.acknowledge(durable);
+            acknowledged = durable;
+        }
+        // An empty poll that returns at once makes the runtime pause.
+        long start = System.nanoTime();
+        do {
+            log.read(frame);
+        } while (!frame.isFull() && (frame.inTransaction() || !frame.hasChanges()) && System.nanoTime() - start < PROGRESS_NANOS / 4);
+        long silent = System.nanoTime() - sentNanos;
+        boolean due = frame.isFull() || (!frame.inTransaction() && frame.hasChanges()) || (frame.reached() > position && silent > PROGRESS_NANOS) || silent > HEARTBEAT_NANOS;
+        return due ? send() : null;
+    }
+
+    private void connect() throws SQLException {
+        CopyTopic.create(config);
+        Source source = config.settings().source().openSource(config.settings().id(), connections);
+        String identity = source.identity();
+        if (!identity.equals(server) || !source.canResume(position)) {
+            if (!server.isEmpty()) {
+                LOG.warn("copy {}: {}; all tables get a new snapshot", config.name(),
+                        identity.equals(server) ? "the source no longer has its log from the stored position" : "the source is another server now");
+            }
+            position = source.startLog();
+            server = identity;
+            epoch = new SecureRandom().nextLong();
+            committed.set(0);
+        }
+        acknowledged = 0;
+        frame = new FrameBuilder(position);
+        log = source.readLog(position, config.settings().rules());
+    }
+
+    private List<SourceRecord> finish() throws SQLException {
+        disconnect();
+        try (Source source = config.settings().source().openSource(config.settings().id(), connections)) {
+            source.removeLog();
+        }
+        finished = true;
+        frame = new FrameBuilder(position);
+        return send();
+    }
+
+    private List<SourceRecord> send() {
+        position = frame.reached();
+        sentNanos = System.nanoTime();
+        List<byte[]> fragments = Fragments.split(frame.take(epoch, ++sequence));
+        Map<String, Object> offset = Map.of("server", server, "epoch", epoch, "position", position, "sequence", sequence, "finished", finished);
+        List<SourceRecord> records = new ArrayList<>();
+        for (byte[] fragment : fragments) {
+            records.add(new SourceRecord(PARTITION, offset, config.topic(), 0, Schema.BYTES_SCHEMA, fragment));
+        }
+        return records;
+    }
+
+    @Override
+    public void committed(SourceRecord written) {
+        if (written.sourceOffset().get("epoch").equals(epoch)) {
+            committed.set((Long) written.sourceOffset().get("position"));
+        }
+    }
+
+    @Override
+    public void abort() {
+        connections.close();
+    }
+
+    @Override
+    public void disconnect() {
+        if (log != null) {
+            log.close();
+            log = null;
+        }
+        connections.close();
+        connections = new Connections();
+    }
+}

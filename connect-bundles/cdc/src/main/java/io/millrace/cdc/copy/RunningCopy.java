@@ -1,0 +1,163 @@
+package io.millrace.cdc.copy;
+
+import io.millrace.api.health.HealthCheck;
+import io.millrace.cdc.copy.apply.Applier;
+import io.millrace.cdc.copy.apply.Cutover;
+import io.millrace.cdc.copy.apply.StateStore;
+import io.millrace.cdc.copy.apply.Verification;
+import io.millrace.cdc.copy.database.Sql;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+
+/** What the two tasks of a copy share in this process, and what the status shows of them. Thread-safe. */
+final class RunningCopy implements HealthCheck {
+
+    private static final Map<String, RunningCopy> RUNNING = new HashMap<>();
+
+    private final String name;
+    private final Map<String, String> taskErrors = new ConcurrentHashMap<>();
+    private final CountDownLatch logRemoved = new CountDownLatch(1);
+    private volatile Applier applier;
+    private volatile Map<String, Object> operation;
+    // Guarded by RUNNING.
+    private int tasks;
+    private ServiceRegistration<HealthCheck> registration;
+    // Guarded by this.
+    private Thread operationThread;
+
+    RunningCopy(String name) {
+        this.name = name;
+    }
+
+    static RunningCopy acquire(String name) {
+        synchronized (RUNNING) {
+            RunningCopy copy = RUNNING.computeIfAbsent(name, RunningCopy::new);
+            Bundle bundle = FrameworkUtil.getBundle(RunningCopy.class);
+            if (copy.tasks++ == 0 && bundle != null) {
+                copy.registration = bundle.getBundleContext().registerService(HealthCheck.class, copy, null);
+            }
+            return copy;
+        }
+    }
+
+    static Optional<RunningCopy> find(String name) {
+        synchronized (RUNNING) {
+            return Optional.ofNullable(RUNNING.get(name));
+        }
+    }
+
+    void release() {
+        synchronized (RUNNING) {
+            if (--tasks > 0) {
+                return;
+            }
+            RUNNING.remove(name);
+        }
+        synchronized (this) {
+            if (operationThread != null) {
+                operationThread.interrupt();
+            }
+        }
+        if (registration != null) {
+            registration.unregister();
+        }
+    }
+
+    /** @param error null if the task works */
+    void report(String task, String error) {
+        taskErrors.compute(task, (_, _) -> error);
+    }
+
+    void applying(Applier current) {
+        applier = current;
+    }
+
+    boolean isFinished() {
+        Applier current = applier;
+        return current != null && current.phase() == StateStore.Phase.FINISHED;
+    }
+
+    void logRemoved() {
+        logRemoved.countDown();
+    }
+
+    synchronized Map<String, Object> start(String type) {
+        if (!Set.of("verify", "repair", "cutover").contains(type)) {
+            throw new ConfigException("a copy's signal has the type verify, repair or cutover");
+        }
+        if (operation != null && operation.get("state").equals("running")) {
+            throw new ConnectException("copy " + name + " is busy with a " + operation.get("type") + "; wait for it");
+        }
+        Applier current = applier;
+        if (current == null || !taskErrors.isEmpty()) {
+            throw new ConnectException("copy " + name + " is not running: " + taskErrors.values().stream().findFirst().orElse("it is still starting"));
+        }
+        Map<String, Object> started = Map.of("id", UUID.randomUUID().toString(), "type", type, "state", "running");
+        operation = started;
+        operationThread = Thread.ofPlatform().name("copy-" + type).daemon().start(() -> {
+            Map<String, Object> ended = new LinkedHashMap<>(started);
+            try {
+                ended.put("result", type.equals("cutover") ? cutover(current) : new Verification(current).run(type.equals("repair")));
+                ended.put("state", "done");
+            } catch (SQLException | InterruptedException | RuntimeException | Error e) {
+                ended.putAll(Map.of("state", "failed", "error", Sql.reason(e)));
+            }
+            operation = ended;
+        });
+        return started;
+    }
+
+    private Map<String, Object> cutover(Applier current) throws SQLException, InterruptedException {
+        Map<String, Object> result = new Cutover(current).run();
+        if (isFinished() && !logRemoved.await(1, TimeUnit.MINUTES)) {
+            throw new SQLException("the target is ready, but the source still has the slot; the copy keeps trying to remove it");
+        }
+        return result;
+    }
+
+    Map<String, Object> status() {
+        Applier current = applier;
+        List<String> problems = new ArrayList<>(taskErrors.values());
+        Map<String, Object> status = new LinkedHashMap<>();
+        if (current != null) {
+            problems.addAll(current.problems());
+        }
+        status.put("state", !problems.isEmpty() ? "stalled" : current == null ? "starting" : switch (current.phase()) {
+            case COPYING -> current.isSettled() ? "streaming" : current.tables().isEmpty() ? "starting" : "snapshot";
+            case CUTTING_OVER -> "cutting_over";
+            case FINISHED -> "finished";
+        });
+        status.put("healthy", problems.isEmpty() && (current == null || current.incompleteTables() == 0));
+        status.put("lag_seconds", current == null || !taskErrors.isEmpty() ? null : current.lag().toSeconds());
+        status.put("problems", problems);
+        status.put("tables", current == null ? List.of() : current.tables());
+        status.put("operation", operation);
+        return status;
+    }
+
+    /** The runtime reports the tasks' own errors. */
+    @Override
+    public List<Finding> findings() {
+        Applier current = applier;
+        List<String> problems = new ArrayList<>(current == null ? List.of() : current.problems());
+        if (current != null && current.incompleteTables() > 0) {
+            problems.add(current.incompleteTables() + " table(s) failed or have rejected rows; see millrace copy status " + name);
+        }
+        return problems.stream().map(problem -> new Finding("copy", name, State.DEGRADED, problem)).toList();
+    }
+}

@@ -1,0 +1,38 @@
+package io.millrace.cdc.copy.apply;
+
+import io.millrace.cdc.copy.plan.TablePlan;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/** Stops the applier at an exact position of the source's log, so that another thread can look at the target there. */
+final class Barrier {
+
+    /** A table at the barrier. */
+    record Table(TableCopy table, TablePlan plan, TableStatus status, long resets) {}
+
+    /** The applier has committed and waits for {@link #position}. */
+    final CompletableFuture<Void> held = new CompletableFuture<>();
+    final CompletableFuture<Long> position = new CompletableFuture<>();
+    /** The target has exactly the transactions before the position, and the applier waits for {@link #released}. */
+    final CompletableFuture<Map<String, Table>> reached = new CompletableFuture<>();
+    /** With true, the applier never applies a change again. */
+    final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+    /** Lets both sides go on, wherever they wait. */
+    void cancel(String reason) {
+        held.completeExceptionally(new SQLException(reason));
+        reached.completeExceptionally(new SQLException(reason));
+        position.complete(Long.MAX_VALUE);
+        released.complete(false);
+    }
+
+    static <T> T await(CompletableFuture<T> future) throws SQLException, InterruptedException {
+        try {
+            return future.get();
+        } catch (ExecutionException e) {
+            throw new SQLException(e.getCause().getMessage(), e.getCause());
+        }
+    }
+}

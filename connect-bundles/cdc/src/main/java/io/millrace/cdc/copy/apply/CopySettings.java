@@ -1,0 +1,11 @@
+package io.millrace.cdc.copy.apply;
+
+import io.millrace.cdc.copy.database.Database;
+import io.millrace.cdc.copy.plan.Rules;
+
+/**
+ * @param id          names what the copy creates on both servers
+ * @param keepDropped whether the data of dropped tables and columns is archived in the target
+ * @param replace     whether a target table that the copy did not create may be replaced
+ */
+public record CopySettings(String id, Database source, Database target, Rules rules, boolean keepDropped, boolean replace, int snapshotThreads) {}

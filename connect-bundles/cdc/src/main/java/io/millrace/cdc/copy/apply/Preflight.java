@@ -1,0 +1,86 @@
+package io.millrace.cdc.copy.apply;
+
+import io.millrace.cdc.copy.database.Connections;
+import io.millrace.cdc.copy.database.Source;
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.plan.Planner;
+import io.millrace.cdc.copy.plan.Rules;
+import io.millrace.cdc.copy.plan.SourceTable;
+import io.millrace.cdc.copy.plan.TargetTable;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What a copy would run into, found without changing either database.
+ *
+ * @param problems each prevents the copy, and names its fix
+ * @param warnings what the target will lack
+ * @param tables   source and target name of each table
+ */
+public record Preflight(List<String> problems, List<String> warnings, List<Map<String, String>> tables) {
+
+    public static Preflight of(CopySettings settings) {
+        Preflight found = new Preflight(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        String side = "source " + settings.source().displayUrl();
+        try (Connections connections = new Connections(); Source source = settings.source().openSource(settings.id(), connections)) {
+            List<SourceTable> all = source.tables();
+            side = "target " + settings.target().displayUrl();
+            try (Target target = settings.target().openTarget(connections)) {
+                side = "the check failed";
+                found.check(settings, source, target, all);
+            }
+        } catch (SQLException e) {
+            found.problems.add(side + ": " + Sql.reason(e));
+        }
+        return found;
+    }
+
+    private void check(CopySettings settings, Source source, Target target, List<SourceTable> all) throws SQLException {
+        if (source.identity().equals(target.identity())) {
+            problems.add("source and target are the same database");
+            return;
+        }
+        Map<String, Planner.Choice> choices = new Planner(source.engine(), target.engine(), settings.rules()).choose(all);
+        choices.values().stream().filter(choice -> choice.plan() != null)
+                .forEach(choice -> tables.add(Map.of("table", choice.table().name().toString(), "target", choice.plan().target().name().toString())));
+        StateStore store = new StateStore(target, settings.id());
+        if (store.exists()) {
+            // The copy is running and only its settings change: its status shows what is wrong with a table.
+            List<Rules.ColumnRule> rules = settings.rules().columns();
+            problems.addAll(new Rules(List.of(), List.of(), Map.of(), rules, false).unmatched(all.stream().map(SourceTable::name).toList()));
+            return;
+        }
+        source.problems().forEach(problem -> problems.add("source: " + problem));
+        problems.addAll(settings.rules().unmatched(all.stream().map(SourceTable::name).toList()));
+        source.omissions().forEach(omission -> warnings.add("not copied: " + omission));
+        try {
+            target.rehearseOwnTables();
+        } catch (SQLException e) {
+            problems.add("target: the copy cannot create the tables for its state: " + Sql.reason(e));
+            return;
+        }
+        for (Planner.Choice choice : choices.values()) {
+            String prefix = "table " + choice.table().name() + ": ";
+            if (choice.plan() == null) {
+                problems.add(prefix + choice.problem());
+                continue;
+            }
+            TargetTable table = choice.plan().target();
+            try {
+                if (target.exists(table.name()) && !settings.replace()) {
+                    problems.add(prefix + "the target already has a table " + table.name() + "; drop it, rename or exclude the table, or set replace=true");
+                }
+                Stream.concat(table.warnings().stream(), target.rehearse(table).stream()).forEach(warning -> warnings.add(prefix + warning));
+            } catch (SQLException e) {
+                if (Sql.isTransient(e)) {
+                    throw e;
+                }
+                problems.add(prefix + "the target cannot create it: " + Sql.reason(e));
+            }
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.millrace.cdc.copy.apply;
+
+import io.millrace.cdc.copy.apply.StateStore.StoredTable;
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.plan.Planner;
+import io.millrace.cdc.copy.plan.SourceTable;
+import io.millrace.cdc.copy.plan.TablePlan;
+import io.millrace.cdc.copy.plan.TargetTable;
+import io.millrace.cdc.copy.plan.UnsupportedTableException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Compares what the target has with the source's catalog, and starts the jobs that remove the difference. For the applier's thread. */
+final class Scheduler implements AutoCloseable {
+
+    private static final long ATTACH_RETRY_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** Runs on a job thread and returns what the applier's thread does with the result. */
+    private interface Job {
+        Runnable run() throws SQLException, UnsupportedTableException;
+    }
+
+    private final CopySettings settings;
+    private final Map<String, TableCopy> tables;
+    private final TableJobs jobs;
+    private final ExecutorService threads;
+    private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
+    private final List<Runnable> planned = new ArrayList<>();
+    private SchemaWatch.Catalog catalog;
+    private boolean attachNeeded = true;
+    private boolean attaching;
+    private long attachAtNanos = System.nanoTime();
+    private String attachError;
+
+    Scheduler(CopySettings settings, Map<String, TableCopy> tables, TableJobs jobs) {
+        this.settings = settings;
+        this.tables = tables;
+        this.jobs = jobs;
+        this.threads = Executors.newFixedThreadPool(settings.snapshotThreads(), Thread.ofPlatform().name("copy-snapshot-", 0).daemon().factory());
+    }
+
+    /** Takes in the results of finished jobs. Their tables then have a {@link TableCopy#resume} and no activity. */
+    void collect() {
+        for (Runnable result = results.poll(); result != null; result = results.poll()) {
+            result.run();
+        }
+    }
+
+    boolean hasResults() {
+        return !results.isEmpty();
+    }
+
+    /** Plans jobs. They must not {@link #start} before the tables' progress is committed. */
+    void plan(SchemaWatch.Catalog latest, Cursor cursor) {
+        catalog = latest;
+        latest.choices().keySet().forEach(id -> tables.computeIfAbsent(id, TableCopy::new));
+        for (TableCopy table : tables.values()) {
+            Planner.Choice choice = latest.choices().get(table.id);
+            if (latest.position() >= table.plannedAt && (table.chosenAt == 0 || !Objects.equals(choice, table.choice))) {
+                table.choice = choice;
+                table.chosenAt = latest.position();
+                table.clearError();
+            }
+        }
+        tables.values().removeIf(table -> table.plan == null && table.choice == null && table.activity == null);
+        // A new table may need the name of one that goes, or the names of its indexes.
+        boolean removing = tables.values().stream().anyMatch(table -> isObsolete(table) && table.error == null);
+        for (TableCopy table : tables.values()) {
+            if (!attaching && table.mayStartJob() && latest.position() >= table.plannedAt && (table.plan != null || !removing)) {
+                plan(table, cursor);
+            }
+        }
+        planAttach(cursor);
+    }
+
+    private static boolean isObsolete(TableCopy table) {
+        return table.plan != null && (table.choice == null || (table.choice.plan() != null && !table.choice.plan().target().name().equals(table.plan.target().name())));
+    }
+
+    private void plan(TableCopy table, Cursor cursor) {
+        boolean streaming = table.hasSnapshot(cursor.generation());
+        TablePlan next = table.choice == null ? null : table.choice.plan();
+        if (table.choice != null && next == null) {
+            if (streaming) {
+                table.requestSnapshot();
+            }
+        } else if (streaming && (table.plan.equals(next) || cursor.reached() < table.chosenAt)) {
+            // The changes that came before a schema change are applied first.
+            return;
+        } else if (isObsolete(table)) {
+            remove(table, next);
+        } else if (!streaming || table.plan.needsSnapshotFor(next) || (table.progress().rejected() > 0 && !table.plan.target().equals(next.target()))) {
+            snapshot(table);
+        } else if (table.plan.target().equals(next.target())) {
+            table.plan = next;
+            table.planChanged = true;
+        } else {
+            table.resume = cursor;
+            table.progressChanged = true;
+            TablePlan previous = table.plan;
+            TableProgress progress = table.progress();
+            submit(table, TableStatus.State.ALTERING, () -> {
+                StoredTable altered = jobs.alter(previous, next, progress);
+                return () -> table.adopt(altered.plan(), altered.progress(), settings.rules());
+            });
+        }
+    }
+
+    private void snapshot(TableCopy table) {
+        table.requestSnapshot();
+        SourceTable seen = table.choice.table();
+        long next = catalog.position() + 1;
+        submit(table, TableStatus.State.WAITING, () -> {
+            Optional<StoredTable> loaded = jobs.snapshot(table, seen);
+            return () -> loaded.ifPresentOrElse(stored -> {
+                table.adopt(stored.plan(), stored.progress(), settings.rules());
+                table.choice = new Planner.Choice(stored.plan().source(), stored.plan(), null);
+                table.plannedAt = stored.progress().position();
+            }, () -> table.plannedAt = next);
+        });
+    }
+
+    private void remove(TableCopy table, TablePlan next) {
+        TablePlan plan = table.plan;
+        TableJobs.Disposal disposal = next != null && plan.columnsDroppedBy(next).isEmpty() ? TableJobs.Disposal.DROP
+                : next == null && plan.source().name().equals(catalog.names().get(table.id)) ? TableJobs.Disposal.LEAVE : TableJobs.Disposal.ARCHIVE_AND_DROP;
+        table.requestSnapshot();
+        table.resets.incrementAndGet();
+        submit(table, TableStatus.State.ALTERING, () -> {
+            jobs.remove(plan, disposal);
+            return () -> table.plan = null;
+        });
+    }
+
+    private void submit(TableCopy table, TableStatus.State activity, Job job) {
+        table.activity = activity;
+        planned.add(() -> {
+            Runnable result;
+            try {
+                Runnable success = job.run();
+                result = () -> {
+                    table.clearError();
+                    success.run();
+                };
+            } catch (SQLException | UnsupportedTableException | RuntimeException | Error e) {
+                result = () -> table.fail(Sql.reason(e));
+            }
+            Runnable outcome = result;
+            results.add(() -> {
+                table.activity = null;
+                attachNeeded = true;
+                outcome.run();
+            });
+        });
+    }
+
+    /** Waits for all jobs, because a partition must have its parent's columns and indexes. */
+    private void planAttach(Cursor cursor) {
+        if (!attachNeeded || attaching || System.nanoTime() - attachAtNanos < 0
+                || tables.values().stream().anyMatch(table -> !table.status(cursor.generation(), 0).isSettled())) {
+            return;
+        }
+        attachNeeded = false;
+        List<TargetTable> ready = tables.values().stream().filter(table -> table.hasSnapshot(cursor.generation())).map(table -> table.plan.target()).toList();
+        attaching = ready.stream().anyMatch(table -> !table.lineage().parents().isEmpty());
+        attachError = attaching ? attachError : null;
+        if (attaching) {
+            planned.add(() -> {
+                String error = attach(ready);
+                results.add(() -> {
+                    attaching = false;
+                    attachError = error;
+                    attachNeeded |= error != null;
+                    attachAtNanos = System.nanoTime() + (error == null ? 0 : ATTACH_RETRY_NANOS);
+                });
+            });
+        }
+    }
+
+    private String attach(List<TargetTable> ready) {
+        try {
+            jobs.attach(ready);
+            return null;
+        } catch (SQLException | RuntimeException e) {
+            return Sql.reason(e);
+        }
+    }
+
+    void start() {
+        planned.forEach(threads::execute);
+        planned.clear();
+    }
+
+    /** Whether all partitions are attached, or cannot be. */
+    boolean isAttached() {
+        return attachError != null || (!attachNeeded && !attaching);
+    }
+
+    String attachError() {
+        return attachError;
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,128 @@
+package io.millrace.cdc.copy.apply;
+
+import io.millrace.cdc.copy.database.Connections;
+import io.millrace.cdc.copy.database.Source;
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.plan.Engine;
+import io.millrace.cdc.copy.plan.Planner;
+import io.millrace.cdc.copy.plan.SourceTable;
+import io.millrace.cdc.copy.plan.TableName;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Reads the source's catalog about once a second, because no log reports every schema change. It also notes the source's position each time, from which the
+ * lag follows. Thread-safe.
+ */
+final class SchemaWatch implements Runnable {
+
+    private static final long INTERVAL_MS = 1_000;
+    /** A large catalog is read so seldom that it takes at most this share of the time. */
+    private static final int PAUSE_PER_READ = 10;
+    /** A read that runs into a schema change fails once. */
+    private static final int QUIET_FAILURES = 2;
+    private static final int MAX_SAMPLES = 10_000;
+
+    /**
+     * @param position the catalog is at least as new as this
+     * @param names    of all tables by id, selected or not
+     */
+    record Catalog(long position, Map<String, Planner.Choice> choices, Map<String, TableName> names, Map<String, Long> estimatedRows) {}
+
+    private record Sample(long position, long nanos) {}
+
+    private final CopySettings settings;
+    private final Engine targetEngine;
+    private final Connections connections;
+    private final Deque<Sample> samples = new ArrayDeque<>();
+    private volatile Catalog catalog;
+    private volatile String error;
+    private String version;
+    private int failures;
+
+    SchemaWatch(CopySettings settings, Engine targetEngine, Connections connections) {
+        this.settings = settings;
+        this.targetEngine = targetEngine;
+        this.connections = connections;
+    }
+
+    /** Until the thread is interrupted. */
+    @Override
+    public void run() {
+        try {
+            while (true) {
+                watch();
+                Thread.sleep(INTERVAL_MS);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void watch() throws InterruptedException {
+        try (Source source = settings.source().openSource(settings.id(), connections)) {
+            while (true) {
+                long start = System.nanoTime();
+                read(source);
+                failures = 0;
+                error = null;
+                Thread.sleep(Math.clamp(PAUSE_PER_READ * Duration.ofNanos(System.nanoTime() - start).toMillis(), INTERVAL_MS, 10 * INTERVAL_MS));
+            }
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            error = ++failures > QUIET_FAILURES ? "cannot read the source's catalog: " + Sql.reason(e) : null;
+        }
+    }
+
+    private void read(Source source) throws SQLException {
+        long position = source.position();
+        sample(position);
+        String current = source.schemaVersion();
+        if (current != null && current.equals(version)) {
+            catalog = new Catalog(position, catalog.choices(), catalog.names(), catalog.estimatedRows());
+            return;
+        }
+        List<SourceTable> tables = source.tables();
+        Map<String, Planner.Choice> choices = new Planner(source.engine(), targetEngine, settings.rules()).choose(tables);
+        for (SourceTable table : tables) {
+            // PostgreSQL refuses updates of a published table that has lost its key.
+            if (table.storage().publication() != 0 && (!choices.containsKey(table.id()) || choices.get(table.id()).problem() != null)) {
+                source.publish(table.id(), false);
+            } else if (table.storage().publication() != 0 && table.key().isEmpty()) {
+                source.publish(table.id(), true);
+            }
+        }
+        catalog = new Catalog(position, choices, tables.stream().collect(Collectors.toMap(SourceTable::id, SourceTable::name)), source.estimatedRows());
+        version = current;
+    }
+
+    private synchronized void sample(long position) {
+        if (!samples.isEmpty() && position < samples.getLast().position()) {
+            samples.clear();
+        }
+        if (samples.size() < MAX_SAMPLES && (samples.isEmpty() || position > samples.getLast().position())) {
+            samples.add(new Sample(position, System.nanoTime()));
+        }
+    }
+
+    /** How long ago the source was first seen at a position beyond this one. */
+    synchronized Duration lag(long reached) {
+        while (!samples.isEmpty() && samples.getFirst().position() <= reached) {
+            samples.removeFirst();
+        }
+        return samples.isEmpty() ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - samples.getFirst().nanos());
+    }
+
+    /** @return null before the first read */
+    Catalog catalog() {
+        return catalog;
+    }
+
+    String error() {
+        return error;
+    }
+}

@@ -1,0 +1,119 @@
+package io.millrace.cdc.copy.apply;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.plan.TablePlan;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** A copy's state in two tables of the target, so that it commits together with the rows. */
+public final class StateStore {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** After {@code COPYING} no change is applied any more. */
+    public enum Phase { COPYING, CUTTING_OVER, FINISHED }
+
+    record State(Phase phase, Cursor cursor) {}
+
+    record StoredTable(TablePlan plan, TableProgress progress) {}
+
+    private final Target target;
+    private final Sql sql;
+    private final String copyId;
+    private final String copies;
+    private final String tables;
+
+    public StateStore(Target target, String copyId) {
+        this.target = target;
+        this.sql = target.sql();
+        this.copyId = copyId;
+        this.copies = target.engine().quote(target.ownTable("copies"));
+        this.tables = target.engine().quote(target.ownTable("tables"));
+    }
+
+    private void createTables() throws SQLException {
+        target.createOwnTable(target.ownTable("copies"), "id varchar(64) PRIMARY KEY, owner varchar(36) NOT NULL, state LONGTEXT NOT NULL");
+        target.createOwnTable(target.ownTable("tables"),
+                "copy_id varchar(64), table_id varchar(64), plan LONGTEXT NOT NULL, progress LONGTEXT NOT NULL, PRIMARY KEY (copy_id, table_id)");
+    }
+
+    public boolean exists() throws SQLException {
+        return target.exists(target.ownTable("copies")) && sql.text("SELECT 1 FROM " + copies + " WHERE id = ?", copyId) != null;
+    }
+
+    /** Fences every earlier owner: its transactions can no longer commit. */
+    State takeOver(String owner) throws SQLException {
+        if (!exists()) {
+            createTables();
+            deleteTables();
+            sql.update("INSERT INTO " + copies + " VALUES (?, ?, ?)", copyId, owner, write(new State(Phase.COPYING, Cursor.START)));
+        }
+        sql.update("UPDATE " + copies + " SET owner = ? WHERE id = ?", owner, copyId);
+        return read(sql.text("SELECT state FROM " + copies + " WHERE id = ?", copyId), State.class);
+    }
+
+    /** Call in every transaction that writes, just before the state is saved. */
+    void requireOwner(String owner) throws SQLException {
+        if (!owner.equals(sql.text("SELECT owner FROM " + copies + " WHERE id = ? FOR UPDATE", copyId))) {
+            throw new SQLException("another node has taken over the copy, or its row in " + copies + " was deleted", "40001");
+        }
+    }
+
+    void save(State state) throws SQLException {
+        sql.update("UPDATE " + copies + " SET state = ? WHERE id = ?", write(state), copyId);
+    }
+
+    List<StoredTable> tables() throws SQLException {
+        return sql.list("SELECT plan, progress FROM " + tables + " WHERE copy_id = ?", StateStore::table, copyId);
+    }
+
+    Optional<StoredTable> table(String tableId) throws SQLException {
+        return sql.list("SELECT plan, progress FROM " + tables + " WHERE copy_id = ? AND table_id = ?", StateStore::table, copyId, tableId).stream().findFirst();
+    }
+
+    void save(TablePlan plan, TableProgress progress) throws SQLException {
+        delete(plan.source().id());
+        sql.update("INSERT INTO " + tables + " VALUES (?, ?, ?, ?)", copyId, plan.source().id(), write(plan), write(progress));
+    }
+
+    void save(String tableId, TableProgress progress) throws SQLException {
+        sql.update("UPDATE " + tables + " SET progress = ? WHERE copy_id = ? AND table_id = ?", write(progress), copyId, tableId);
+    }
+
+    void delete(String tableId) throws SQLException {
+        sql.update("DELETE FROM " + tables + " WHERE copy_id = ? AND table_id = ?", copyId, tableId);
+    }
+
+    /** Forgets the copy. Its tables stay. */
+    public void delete() throws SQLException {
+        if (exists()) {
+            sql.update("DELETE FROM " + copies + " WHERE id = ?", copyId);
+            deleteTables();
+        }
+    }
+
+    private void deleteTables() throws SQLException {
+        sql.update("DELETE FROM " + tables + " WHERE copy_id = ?", copyId);
+    }
+
+    private static StoredTable table(ResultSet row) throws SQLException {
+        return new StoredTable(read(row.getString(1), TablePlan.class), read(row.getString(2), TableProgress.class));
+    }
+
+    private static String write(Object value) {
+        return JSON.valueToTree(value).toString();
+    }
+
+    private static <T> T read(String json, Class<T> type) throws SQLException {
+        try {
+            return JSON.readValue(json, type);
+        } catch (JsonProcessingException e) {
+            throw new SQLException("the copy's state in the target is damaged or from a later version: " + e.getOriginalMessage(), e);
+        }
+    }
+}

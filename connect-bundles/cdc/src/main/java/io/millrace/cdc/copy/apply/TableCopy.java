@@ -1,0 +1,184 @@
+package io.millrace.cdc.copy.apply;
+
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.log.Change;
+import io.millrace.cdc.copy.plan.Planner;
+import io.millrace.cdc.copy.plan.RowMapper;
+import io.millrace.cdc.copy.plan.Rules;
+import io.millrace.cdc.copy.plan.TableName;
+import io.millrace.cdc.copy.plan.TablePlan;
+import io.millrace.cdc.copy.plan.UnsupportedTableException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One table of a running copy. The applier's thread owns it; a running job reports through {@link #activity} and {@link #copiedRows}. */
+final class TableCopy {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TableCopy.class);
+    private static final long FIRST_RETRY_MS = 2_000;
+    private static final long LAST_RETRY_MS = 300_000;
+
+    final String id;
+    final AtomicLong copiedRows = new AtomicLong();
+    /** What a job is doing with the table; null if none has it. Changes are skipped meanwhile. */
+    volatile TableStatus.State activity;
+
+    /** What the target has; null if it does not have the table. */
+    TablePlan plan;
+    /** What the source has; null if the table is gone or no longer selected. */
+    Planner.Choice choice;
+    /** Catalog reads before this position are older than the plan. */
+    long plannedAt;
+    /** The position from which {@link #choice} is known to hold. */
+    long chosenAt;
+    long generation;
+    Cursor resume;
+    String error;
+    boolean progressChanged;
+    boolean planChanged;
+    /** Rises whenever the target's table is emptied, which a reader's snapshot does not hide. */
+    final AtomicLong resets = new AtomicLong();
+
+    private long position;
+    private int index;
+    private long rows;
+    private long changes;
+    private Rejections rejections = new Rejections(0, null);
+    private List<String> warnings = List.of();
+    private RowMapper mapper;
+    private TableBatch batch;
+    private long retryMs;
+    private long retryAtNanos;
+
+    TableCopy(String id) {
+        this.id = id;
+    }
+
+    void adopt(TablePlan adopted, TableProgress progress, Rules rules) {
+        plan = adopted;
+        generation = progress.generation();
+        position = progress.position();
+        index = progress.index();
+        resume = progress.resume();
+        rows = progress.rows();
+        changes = progress.changes();
+        rejections = new Rejections(progress.rejected(), progress.rejection());
+        warnings = progress.warnings();
+        try {
+            mapper = new RowMapper(plan, rules);
+        } catch (UnsupportedTableException _) {
+            generation = 0;
+        }
+    }
+
+    TableProgress progress() {
+        return new TableProgress(generation, position, index, resume, rows, changes, rejections.count(), rejections.last(), warnings);
+    }
+
+    boolean hasSnapshot(long currentGeneration) {
+        return generation == currentGeneration && generation > 0;
+    }
+
+    void apply(Change change, Target target) throws SQLException {
+        if (change.position() < position || (change.position() == position && change.index() < index)) {
+            return;
+        }
+        position = change.position();
+        index = change.index() + 1;
+        changes++;
+        progressChanged = true;
+        try {
+            if (change.operation() == Change.Operation.TRUNCATE) {
+                batch = null;
+                rows = 0;
+                rejections = new Rejections(0, null);
+                resets.incrementAndGet();
+                target.sql().atomically(() -> target.truncate(plan.target()));
+            } else if (change.operation() == Change.Operation.SNAPSHOT || !change.layout().equals(plan.layout())) {
+                requestSnapshot();
+            } else {
+                batch = batch == null ? new TableBatch(target, plan.target(), mapper, rejections) : batch;
+                batch.add(change);
+            }
+        } catch (SQLException e) {
+            failUnlessTransient(e);
+        }
+    }
+
+    /** For a request that is about all tables. */
+    void requestSnapshotUnlessAfter(long changePosition) {
+        if (changePosition >= position) {
+            requestSnapshot();
+        }
+    }
+
+    void flush() throws SQLException {
+        TableBatch pending = batch;
+        batch = null;
+        try {
+            if (pending != null && pending.isSlowerThanSnapshot()) {
+                requestSnapshot();
+            } else if (pending != null) {
+                rows += pending.flush();
+            }
+        } catch (SQLException e) {
+            failUnlessTransient(e);
+        }
+    }
+
+    void requestSnapshot() {
+        generation = 0;
+        resume = null;
+        batch = null;
+        progressChanged = true;
+    }
+
+    private void failUnlessTransient(SQLException e) throws SQLException {
+        if (Sql.isTransient(e)) {
+            throw e;
+        }
+        fail(Sql.reason(e));
+    }
+
+    /** The table gets a new snapshot after a pause that doubles with each failure. */
+    void fail(String reason) {
+        if (!reason.equals(error)) {
+            LOG.warn("table {} is not copied for now: {}", name(), reason);
+        }
+        error = reason;
+        requestSnapshot();
+        retryMs = Math.clamp(2 * retryMs, FIRST_RETRY_MS, LAST_RETRY_MS);
+        retryAtNanos = System.nanoTime() + Duration.ofMillis(retryMs).toNanos();
+    }
+
+    void clearError() {
+        error = null;
+        retryMs = 0;
+    }
+
+    boolean mayStartJob() {
+        return activity == null && (error == null || System.nanoTime() - retryAtNanos >= 0);
+    }
+
+    long changes() {
+        return changes;
+    }
+
+    TableName name() {
+        return choice != null ? choice.table().name() : plan != null ? plan.source().name() : new TableName("", id);
+    }
+
+    TableStatus status(long currentGeneration, long estimatedRows) {
+        String problem = choice != null && choice.problem() != null ? choice.problem() : error;
+        TableStatus.State state = activity != null ? activity : problem != null ? TableStatus.State.FAILED : !hasSnapshot(currentGeneration) ? TableStatus.State.WAITING
+                : choice != null && plan.equals(choice.plan()) ? TableStatus.State.STREAMING : TableStatus.State.ALTERING;
+        TablePlan shown = plan != null ? plan : choice == null ? null : choice.plan();
+        return new TableStatus(this, name(), shown == null ? null : shown.target().name(), state, rows, estimatedRows, changes, rejections.count(),
+                problem != null ? problem : rejections.last(), warnings);
+    }
+}

@@ -1,0 +1,20 @@
+package io.millrace.cdc.copy.apply;
+
+import java.util.List;
+
+/**
+ * How far a table is. Stored in the target as JSON.
+ *
+ * @param generation that of its snapshot; 0 if it needs one
+ * @param position   with {@code index}, the first change that the table does not have yet
+ * @param resume     from where the topic must be read again for this table; null if it is up to date with the copy's cursor
+ * @param rejection  why the last rejected row was rejected
+ */
+record TableProgress(long generation, long position, int index, Cursor resume, long rows, long changes, long rejected, String rejection, List<String> warnings) {
+
+    static final TableProgress NONE = new TableProgress(0, 0, 0, null, 0, 0, 0, null, List.of());
+
+    TableProgress withWarnings(List<String> others) {
+        return new TableProgress(generation, position, index, resume, rows, changes, rejected, rejection, others);
+    }
+}

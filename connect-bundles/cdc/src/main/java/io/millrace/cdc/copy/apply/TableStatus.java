@@ -1,0 +1,39 @@
+package io.millrace.cdc.copy.apply;
+
+import io.millrace.cdc.copy.plan.TableName;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A table at one moment, for other threads.
+ *
+ * @param error why it has failed, or why its last rejected row was rejected; null if all is well
+ */
+record TableStatus(TableCopy table, TableName name, TableName target, State state, long rows, long estimatedRows, long changes, long rejected, String error,
+        List<String> warnings) {
+
+    enum State { WAITING, SNAPSHOT, INDEXING, ALTERING, STREAMING, FAILED }
+
+    /** Whether waiting would change nothing. */
+    boolean isSettled() {
+        return state == State.STREAMING || state == State.FAILED;
+    }
+
+    Map<String, Object> toJson(boolean finished) {
+        State now = Objects.requireNonNullElse(table.activity, state);
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("table", name.toString());
+        json.put("target", target == null ? null : target.toString());
+        json.put("state", finished ? "finished" : now.name().toLowerCase(Locale.ROOT));
+        json.put("rows", now == State.SNAPSHOT || now == State.INDEXING ? table.copiedRows.get() : rows);
+        json.put("estimated_rows", estimatedRows);
+        json.put("changes", changes);
+        json.put("rejected_rows", rejected);
+        json.put("error", error);
+        json.put("warnings", warnings);
+        return json;
+    }
+}

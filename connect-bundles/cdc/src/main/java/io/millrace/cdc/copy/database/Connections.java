@@ -1,0 +1,36 @@
+package io.millrace.cdc.copy.database;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/** The open connections of one user, so that another thread can end them all. Thread-safe. */
+public final class Connections implements AutoCloseable {
+
+    private final List<Sql> open = new ArrayList<>();
+    private boolean closed;
+
+    public synchronized Sql add(Connection connection) throws SQLException {
+        Sql sql = new Sql(connection);
+        if (closed) {
+            sql.close();
+            throw new SQLException("the copy is stopping", "08003");
+        }
+        for (Iterator<Sql> others = open.iterator(); others.hasNext();) {
+            if (others.next().connection().isClosed()) {
+                others.remove();
+            }
+        }
+        open.add(sql);
+        return sql;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        open.forEach(Sql::abort);
+        open.clear();
+    }
+}

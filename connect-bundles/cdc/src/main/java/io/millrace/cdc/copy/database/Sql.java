@@ -1,0 +1,133 @@
+package io.millrace.cdc.copy.database;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One JDBC connection, and the few ways in which a copy uses it. For one thread, except {@link #abort}. */
+public final class Sql implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Sql.class);
+
+    private final Connection connection;
+
+    public interface Reader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    public interface Visitor {
+        void visit(ResultSet row) throws SQLException;
+    }
+
+    public interface Work {
+        void run() throws SQLException;
+    }
+
+    public Sql(Connection connection) {
+        this.connection = connection;
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
+    /** Runs the text as it is: question marks and braces mean nothing. */
+    public void execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.execute(sql);
+        }
+    }
+
+    public int update(String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = prepare(sql, parameters)) {
+            return statement.executeUpdate();
+        }
+    }
+
+    public void each(String sql, Visitor visitor, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = prepare(sql, parameters); ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                visitor.visit(rows);
+            }
+        }
+    }
+
+    public <T> List<T> list(String sql, Reader<T> reader, Object... parameters) throws SQLException {
+        List<T> list = new ArrayList<>();
+        each(sql, row -> list.add(reader.read(row)), parameters);
+        return list;
+    }
+
+    /** @return the first column of the first row; null if there is none */
+    public String text(String sql, Object... parameters) throws SQLException {
+        List<String> values = list(sql, row -> row.getString(1), parameters);
+        return values.isEmpty() ? null : values.getFirst();
+    }
+
+    private PreparedStatement prepare(String sql, Object... parameters) throws SQLException {
+        PreparedStatement statement = connection.prepareStatement(sql);
+        for (int i = 0; i < parameters.length; i++) {
+            statement.setObject(i + 1, parameters[i]);
+        }
+        return statement;
+    }
+
+    /** Runs the work in the open transaction, which stays usable if the work fails. */
+    public void atomically(Work work) throws SQLException {
+        Savepoint savepoint = connection.setSavepoint();
+        try {
+            work.run();
+        } catch (SQLException e) {
+            try {
+                connection.rollback(savepoint);
+                connection.releaseSavepoint(savepoint);
+            } catch (SQLException lost) {
+                throw new SQLException(e.getMessage(), "08000", lost);
+            }
+            throw e;
+        }
+        connection.releaseSavepoint(savepoint);
+    }
+
+    /** Whether the same statement may succeed on a new connection: the server is down, short of resources, or chose this transaction as a victim. */
+    public static boolean isTransient(SQLException e) {
+        return e.getSQLState() == null || e.getSQLState().matches("(08|40|53|57|58|70).*|25006");
+    }
+
+    /** Whether the server refused a row, as opposed to the statement. */
+    public static boolean isAboutRow(SQLException e) {
+        return e.getSQLState() != null && e.getSQLState().matches("(22|23|45|54|P0|01).*");
+    }
+
+    /** The first line, without the details, which may quote a row. */
+    public static String reason(Throwable e) {
+        String message = e.getMessage() == null || e instanceof Error ? e.toString() : e.getMessage();
+        return message.lines().findFirst().orElse("").replaceFirst("^(ERROR: |FATAL: |\\(conn=\\d+\\) )", "");
+    }
+
+    /** Ends whatever another thread is doing with the connection. */
+    public void abort() {
+        try {
+            connection.abort(Runnable::run);
+        } catch (SQLException e) {
+            LOG.debug("could not abort a connection: {}", reason(e));
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            LOG.debug("could not close a connection: {}", reason(e));
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.millrace.cdc.copy.database;
+
+import io.millrace.cdc.copy.plan.Engine;
+import io.millrace.cdc.copy.plan.TableName;
+import io.millrace.cdc.copy.plan.TargetTable;
+import io.millrace.cdc.copy.plan.TargetTable.Step;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** A connection to the database that receives the copy. Everything happens in a transaction that the caller commits. For one thread. */
+public interface Target extends AutoCloseable {
+
+    Engine engine();
+
+    Sql sql();
+
+    /** See {@link Source#identity}. */
+    String identity() throws SQLException;
+
+    /** The name of one of the copy's own tables. */
+    TableName ownTable(String name);
+
+    /** Creates one of the copy's own tables unless it exists. In the columns, {@code LONGTEXT} stands for text of any length. */
+    void createOwnTable(TableName name, String columns) throws SQLException;
+
+    /** Fails if the user may not create the copy's own tables. */
+    void rehearseOwnTables() throws SQLException;
+
+    boolean exists(TableName table) throws SQLException;
+
+    /**
+     * Tries the table's definition, and leaves nothing behind.
+     *
+     * @return warnings
+     * @throws SQLException if the table cannot be created
+     */
+    List<String> rehearse(TargetTable table) throws SQLException;
+
+    /** Creates what the table depends on, and separates it from parents and partitions. Commit before the table is used. */
+    void prepare(TargetTable table) throws SQLException;
+
+    /**
+     * Leaves an empty table with the columns of {@code next}, ready for rows.
+     *
+     * @param previous null if the table does not exist
+     * @return warnings
+     */
+    List<String> reset(TargetTable previous, TargetTable next) throws SQLException;
+
+    /** Adds indexes and constraints after the rows. @return warnings */
+    List<String> complete(TargetTable table) throws SQLException;
+
+    /** Runs a step; if it fails, the transaction stays usable. */
+    void run(String sql) throws SQLException;
+
+    /** Attaches the table to those of its parents that are given. Harmless to repeat. */
+    void attach(TargetTable table, List<TableName> parents) throws SQLException;
+
+    /** Saves columns, or all if none are given, in a new table, and returns its name. */
+    TableName archive(TableName table, List<String> columns) throws SQLException;
+
+    void drop(TableName table) throws SQLException;
+
+    void insert(TargetTable table, List<byte[]> lines) throws SQLException;
+
+    /** Deletes by key. In a table without a key, each entry is a whole row and deletes one row that equals it. @return how many were deleted */
+    int delete(TargetTable table, Collection<List<String>> keys) throws SQLException;
+
+    /** @return null if there is no such row */
+    String[] find(TargetTable table, List<String> key) throws SQLException;
+
+    void truncate(TargetTable table) throws SQLException;
+
+    /** Starts a read-only transaction that sees the database as it is now. */
+    void beginSnapshot() throws SQLException;
+
+    /** Reads the written columns; holds no lock afterwards. */
+    void scan(TargetTable table, RowSink rows) throws SQLException;
+
+    /** @param owner null if no copied table owns it */
+    void setCounter(Counter counter, TargetTable owner) throws SQLException;
+
+    default void commit() throws SQLException {
+        sql().connection().commit();
+    }
+
+    /** Runs the steps. A failure of any but the key's is returned as a warning. */
+    default List<String> runAll(List<Step> steps) throws SQLException {
+        List<String> warnings = new ArrayList<>();
+        for (Step step : steps) {
+            try {
+                run(step.sql());
+            } catch (SQLException e) {
+                if (step.phase() == TargetTable.Phase.KEY || Sql.isTransient(e)) {
+                    throw e;
+                }
+                warnings.add(step.description() + " is not copied: " + Sql.reason(e));
+            }
+        }
+        return warnings;
+    }
+
+    /** Undoes the steps in reverse order. One that had failed has nothing to undo. */
+    default void undoAll(List<Step> steps) throws SQLException {
+        for (Step step : steps.reversed()) {
+            try {
+                run(step.undo());
+            } catch (SQLException e) {
+                if (Sql.isTransient(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    default void close() {
+        sql().close();
+    }
+}

@@ -1,0 +1,25 @@
+package io.millrace.cdc.copy.log;
+
+import java.util.BitSet;
+
+/**
+ * One change of a table. Values are the server's text, already masked.
+ *
+ * @param position of its transaction in the source's log; a snapshot at a higher position contains it
+ * @param index    counts the changes of this table in this transaction, so that a repeated change is recognized
+ * @param table    the table's id; {@link #ALL_TABLES} is allowed for {@link Operation#SNAPSHOT}
+ * @param layout   the signature of the columns; empty if there are no rows
+ * @param before   at least the key of the old row; null for an insert, and for an update that kept the key
+ * @param omitted  columns of {@code after} whose large value did not change and is not in the log; null if there are none
+ */
+public record Change(long position, int index, Operation operation, String table, String layout, String[] before, String[] after, BitSet omitted) {
+
+    public static final String ALL_TABLES = "";
+
+    /** The ordinals are stored. */
+    public enum Operation {
+        INSERT, UPDATE, DELETE, TRUNCATE,
+        /** The log does not say how the rows changed: the table needs a new snapshot. */
+        SNAPSHOT
+    }
+}

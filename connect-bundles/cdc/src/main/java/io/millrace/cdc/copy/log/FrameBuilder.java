@@ -1,0 +1,108 @@
+package io.millrace.cdc.copy.log;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Collects what is read from a source's log into {@link Frame}s. For one thread. */
+public final class FrameBuilder {
+
+    private static final int FULL_BYTES = 400_000;
+
+    private final Map<String, int[]> indexes = new HashMap<>();
+    private ByteBuffer buffer = emptyBuffer();
+    private String lastTable;
+    private String lastLayout;
+    private long position;
+    private long reached;
+    private boolean inTransaction;
+
+    public FrameBuilder(long reached) {
+        this.reached = reached;
+    }
+
+    public void begin(long transaction) {
+        position = transaction;
+        inTransaction = true;
+        indexes.clear();
+    }
+
+    /** Ends the open transaction, if any: everything before this position has been read. */
+    public void reach(long end) {
+        inTransaction = false;
+        reached = Math.max(reached, end);
+    }
+
+    public void add(Change.Operation operation, String table, String layout, String[] before, String[] after, BitSet omitted) {
+        boolean sameTable = table.equals(lastTable) && layout.equals(lastLayout);
+        room(1).put((byte) (operation.ordinal() | (sameTable ? 0 : Frame.NEW_TABLE)));
+        if (!sameTable) {
+            put(table);
+            put(layout);
+            lastTable = table;
+            lastLayout = layout;
+        }
+        room(12).putLong(position).putInt(indexes.computeIfAbsent(table, _ -> new int[1])[0]++);
+        put(before, null);
+        put(after, omitted);
+    }
+
+    public void requestSnapshot(String table) {
+        add(Change.Operation.SNAPSHOT, table, "", null, null, null);
+    }
+
+    public boolean inTransaction() {
+        return inTransaction;
+    }
+
+    public boolean hasChanges() {
+        return buffer.position() > Frame.HEADER_BYTES;
+    }
+
+    public boolean isFull() {
+        return buffer.position() >= FULL_BYTES;
+    }
+
+    public long reached() {
+        return reached;
+    }
+
+    /** Returns the frame and starts the next one. */
+    public byte[] take(long epoch, long sequence) {
+        buffer.put(0, Frame.VERSION).putLong(1, epoch).putLong(9, sequence).putLong(17, reached);
+        byte[] frame = Arrays.copyOf(buffer.array(), buffer.position());
+        buffer = buffer.capacity() > 4 * FULL_BYTES ? emptyBuffer() : buffer.position(Frame.HEADER_BYTES);
+        lastTable = null;
+        return frame;
+    }
+
+    private void put(String[] row, BitSet omitted) {
+        room(4).putInt(row == null ? Frame.NULL : row.length);
+        for (int i = 0; row != null && i < row.length; i++) {
+            if (row[i] != null) {
+                put(row[i]);
+            } else {
+                room(4).putInt(omitted != null && omitted.get(i) ? Frame.OMITTED : Frame.NULL);
+            }
+        }
+    }
+
+    private void put(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        room(4 + bytes.length).putInt(bytes.length).put(bytes);
+    }
+
+    private ByteBuffer room(int bytes) {
+        if (buffer.remaining() < bytes) {
+            buffer = ByteBuffer.allocate(Math.addExact(buffer.position(), Math.max(bytes + 1024, Math.min(buffer.position(), 16 << 20)))).put(buffer.flip());
+        }
+        return buffer;
+    }
+
+    private static ByteBuffer emptyBuffer() {
+        return ByteBuffer.allocate(4096).position(Frame.HEADER_BYTES);
+    }
+}

@@ -1,0 +1,103 @@
+package io.millrace.cdc.copy.mysql;
+
+import io.millrace.cdc.copy.database.Sql;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+
+/** Prints MySQL's binary JSON as the server does. Throws IllegalArgumentException for the SQL values that JSON cannot express, such as dates. */
+final class BinaryJson {
+
+    private static final int DECIMAL = 246;
+
+    private final ByteBuffer in;
+    private final Sql server;
+    private final StringBuilder out = new StringBuilder();
+
+    BinaryJson(byte[] bytes, Sql server) {
+        this.in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        this.server = server;
+    }
+
+    String text() throws SQLException {
+        if (!in.hasRemaining()) {
+            return "null";
+        }
+        value(in.get(0), 1);
+        return out.toString();
+    }
+
+    private void value(int type, int at) throws SQLException {
+        switch (type) {
+            case 0, 1, 2, 3 -> container(type < 2, type % 2 == 0 ? 2 : 4, at);
+            case 4 -> out.append(List.of("null", "true", "false").get(in.get(at)));
+            case 5 -> out.append(in.getShort(at));
+            case 6 -> out.append((int) in.getChar(at));
+            case 7 -> out.append(in.getInt(at));
+            case 8 -> out.append(Integer.toUnsignedString(in.getInt(at)));
+            case 9 -> out.append(in.getLong(at));
+            case 10 -> out.append(Long.toUnsignedString(in.getLong(at)));
+            case 11 -> {
+                String number = Double.toString(in.getDouble(at));
+                out.append(number.contains("E") ? server.text("SELECT CONVERT(CAST(" + number + " AS JSON) USING utf8mb4)") : number);
+            }
+            case 12 -> string(lengthAt(at));
+            default -> {
+                if (type != 15 || (in.get(at) & 0xff) != DECIMAL) {
+                    throw new IllegalArgumentException("an SQL value in JSON");
+                }
+                lengthAt(at + 1);
+                out.append(BinlogValues.decimal(in, in.get(), in.get()));
+            }
+        }
+    }
+
+    /** Count and size, then offset and length of each key, then type and offset of each value; a small value stands in place of its offset. */
+    private void container(boolean object, int width, int start) throws SQLException {
+        int count = offsetAt(start, width);
+        int keys = start + 2 * width;
+        int entries = keys + (object ? count * (width + 2) : 0);
+        out.append(object ? '{' : '[');
+        for (int i = 0; i < count; i++) {
+            out.append(i == 0 ? "" : ", ");
+            if (object) {
+                int key = keys + i * (width + 2);
+                in.position(start + offsetAt(key, width));
+                string(in.getChar(key + width));
+                out.append(": ");
+            }
+            int entry = entries + i * (width + 1);
+            int type = in.get(entry);
+            value(type, type >= 4 && type <= (width == 2 ? 6 : 8) ? entry + 1 : start + offsetAt(entry + 1, width));
+        }
+        out.append(object ? '}' : ']');
+    }
+
+    private int offsetAt(int at, int width) {
+        return width == 2 ? in.getChar(at) : in.getInt(at);
+    }
+
+    /** Seven bits a byte; leaves the position after it. */
+    private int lengthAt(int at) {
+        in.position(at);
+        int length = 0;
+        for (int shift = 0; ; shift += 7) {
+            byte next = in.get();
+            length |= (next & 0x7f) << shift;
+            if (next >= 0) {
+                return length;
+            }
+        }
+    }
+
+    private void string(int length) {
+        out.append('"');
+        new String(BinlogValues.bytes(in, length), StandardCharsets.UTF_8).chars().forEach(c -> {
+            int escape = "\"\\\b\f\n\r\t".indexOf(c);
+            out.append(escape >= 0 ? "\\" + "\"\\bfnrt".charAt(escape) : c < ' ' ? "\\u%04x".formatted(c) : Character.toString(c));
+        });
+        out.append('"');
+    }
+}

@@ -1,0 +1,305 @@
+package io.millrace.cdc.copy.mysql;
+
+import io.millrace.cdc.copy.log.Change;
+import io.millrace.cdc.copy.log.Change.Operation;
+import io.millrace.cdc.copy.log.FrameBuilder;
+import io.millrace.cdc.copy.plan.Mask;
+import io.millrace.cdc.copy.plan.Rules;
+import io.millrace.cdc.copy.plan.SourceTable;
+import io.millrace.cdc.copy.plan.TableName;
+import io.millrace.cdc.copy.plan.TablePlan;
+import io.millrace.cdc.copy.plan.UnsupportedTableException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.zip.CRC32;
+import java.util.zip.InflaterInputStream;
+
+/**
+ * Turns events of the binary log into changes. Rows are read with the table's current definition; where that is newer than the rows, their layout differs from
+ * the target's and the table gets a snapshot. So does a table whose rows cannot be read at all.
+ */
+final class BinlogDecoder {
+
+    private static final int HEADER_BYTES = 19;
+    private static final int MAX_PREPARED = 10_000;
+
+    // Event types.
+    private static final int QUERY = 2;
+    private static final int ROTATE = 4;
+    private static final int FORMAT_DESCRIPTION = 15;
+    private static final int XID = 16;
+    private static final int EXECUTE_LOAD_QUERY = 18;
+    private static final int TABLE_MAP = 19;
+    private static final int WRITE_ROWS_V1 = 23;
+    private static final int INCIDENT = 26;
+    private static final int HEARTBEAT = 27;
+    private static final int WRITE_ROWS_V2 = 30;
+    private static final int GTID = 33;
+    private static final int ANONYMOUS_GTID = 34;
+    private static final int XA_PREPARE = 38;
+    private static final int PARTIAL_UPDATE_ROWS = 39;
+    private static final int TRANSACTION_PAYLOAD = 40;
+    private static final int HEARTBEAT_V2 = 41;
+    private static final int TAGGED_GTID = 42;
+    private static final int MARIADB_GTID = 162;
+    private static final int QUERY_COMPRESSED = 165;
+    private static final int WRITE_ROWS_COMPRESSED = 166;
+
+    /** @param columns null if the rows cannot be read */
+    private record Table(String id, String layout, List<BinlogValues.Column> columns, List<Mask> masks) {}
+
+    private record Mapped(Table table, byte[] types, int[] metadata) {}
+
+    private final MysqlCatalog catalog;
+    private final Rules rules;
+    private final BinlogValues values;
+    private final Map<String, Table> definitions = new HashMap<>();
+    private final Map<Long, Mapped> mapped = new HashMap<>();
+    private final Set<String> touched = new HashSet<>();
+    private final Map<String, Set<String>> prepared = new HashMap<>();
+    private long file;
+    private boolean checksums;
+    private boolean standalone;
+    private boolean distributed;
+
+    BinlogDecoder(MysqlCatalog catalog, Rules rules, BinlogValues values, long position) {
+        this.catalog = catalog;
+        this.rules = rules;
+        this.values = values;
+        this.file = position >>> 32 << 32;
+    }
+
+    void decode(byte[] event, FrameBuilder frame) throws SQLException {
+        ByteBuffer in = ByteBuffer.wrap(event).order(ByteOrder.LITTLE_ENDIAN);
+        int type = in.get(4) & 0xff;
+        long offset = Integer.toUnsignedLong(in.getInt(13));
+        long end = file | offset;
+        checksums = type == FORMAT_DESCRIPTION ? event[event.length - 5] == 1 : checksums;
+        // A rotation that the server invents may precede the format description.
+        boolean checked = type != FORMAT_DESCRIPTION && (checksums || type == ROTATE) && hasChecksum(in);
+        if (checksums && !checked && type != ROTATE && type != FORMAT_DESCRIPTION && type != HEARTBEAT && type != HEARTBEAT_V2) {
+            throw new SQLException("the event before offset " + offset + " of binary log " + (file >>> 32) + " has a wrong checksum");
+        }
+        in.position(HEADER_BYTES).limit(event.length - (checked ? 4 : 0));
+        switch (type) {
+            case ROTATE -> {
+                long next = MysqlSource.position(new String(event, HEADER_BYTES + 8, in.remaining() - 8, StandardCharsets.UTF_8), in.getLong());
+                file = next >>> 32 << 32;
+                frame.reach(next);
+            }
+            case MARIADB_GTID -> begin(frame, end - event.length, (in.get(HEADER_BYTES + 12) & 1) != 0, (in.get(HEADER_BYTES + 12) & 64) != 0);
+            case GTID, ANONYMOUS_GTID, TAGGED_GTID -> begin(frame, end - event.length, true, false);
+            case QUERY, QUERY_COMPRESSED -> query(in, type == QUERY_COMPRESSED, frame, end);
+            case XID -> frame.reach(end);
+            case XA_PREPARE -> {
+                if (in.get() != 0) {
+                    touched.forEach(frame::requestSnapshot);
+                }
+                frame.reach(end);
+            }
+            case TABLE_MAP -> map(in);
+            case WRITE_ROWS_V1, WRITE_ROWS_V1 + 1, WRITE_ROWS_V1 + 2 -> rows(in, type - WRITE_ROWS_V1, false, false, frame);
+            case WRITE_ROWS_V2, WRITE_ROWS_V2 + 1, WRITE_ROWS_V2 + 2 -> rows(in, type - WRITE_ROWS_V2, true, false, frame);
+            case WRITE_ROWS_COMPRESSED, WRITE_ROWS_COMPRESSED + 1, WRITE_ROWS_COMPRESSED + 2 -> rows(in, type - WRITE_ROWS_COMPRESSED, false, true, frame);
+            case PARTIAL_UPDATE_ROWS, EXECUTE_LOAD_QUERY, WRITE_ROWS_COMPRESSED + 3, WRITE_ROWS_COMPRESSED + 4, WRITE_ROWS_COMPRESSED + 5 ->
+                    frame.requestSnapshot(Change.ALL_TABLES);
+            case INCIDENT, TRANSACTION_PAYLOAD -> {
+                frame.begin(Math.max(frame.reached(), end - event.length));
+                frame.requestSnapshot(Change.ALL_TABLES);
+                frame.reach(end);
+            }
+            case HEARTBEAT, HEARTBEAT_V2 -> { }
+            default -> {
+                if (!frame.inTransaction()) {
+                    frame.reach(end);
+                }
+            }
+        }
+    }
+
+    private static boolean hasChecksum(ByteBuffer event) {
+        CRC32 crc = new CRC32();
+        crc.update(event.array(), 0, event.capacity() - 4);
+        return (int) crc.getValue() == event.getInt(event.capacity() - 4);
+    }
+
+    private void begin(FrameBuilder frame, long start, boolean single, boolean xa) throws SQLException {
+        if (start < frame.reached()) {
+            throw new SQLException("offsets in binary log " + (file >>> 32) + " go backwards, as they do beyond 4 GiB; create the copy again");
+        }
+        frame.begin(start);
+        standalone = single;
+        distributed = xa;
+        touched.clear();
+        mapped.clear();
+    }
+
+    private void query(ByteBuffer in, boolean compressed, FrameBuilder frame, long end) throws SQLException {
+        int databaseLength = in.get(HEADER_BYTES + 8) & 0xff;
+        in.position(HEADER_BYTES + 13 + in.getChar(HEADER_BYTES + 11));
+        String database = name(in, databaseLength);
+        ByteBuffer body = compressed ? inflate(in) : in;
+        String sql = new String(body.array(), body.position(), body.remaining(), StandardCharsets.UTF_8);
+        boolean ends = standalone;
+        if (sql.equals("BEGIN") || sql.startsWith("XA START")) {
+            standalone = false;
+            distributed = sql.startsWith("XA");
+            return;
+        } else if (sql.equals("COMMIT")) {
+            ends = true;
+        } else if (sql.startsWith("ROLLBACK")) {
+            // Logged only where a table without transactions took part: some of the rows before it do not count.
+            touched.forEach(frame::requestSnapshot);
+            ends = sql.equals("ROLLBACK");
+        } else if (sql.startsWith("XA ")) {
+            ends = xa(sql.split(" ", 3), frame);
+        } else {
+            Set<String> affected = StatementEffect.tables(sql, database, catalog::isOwnDatabase);
+            affected.forEach(table -> frame.requestSnapshot(catalog.id(table)));
+            if (!affected.isEmpty()) {
+                definitions.clear();
+            }
+        }
+        if (ends) {
+            frame.reach(end);
+        }
+    }
+
+    /** An XA transaction's rows are logged long before it commits, if it ever does. Its tables get a snapshot then. */
+    private boolean xa(String[] words, FrameBuilder frame) {
+        if (words[1].equals("END")) {
+            if (prepared.size() < MAX_PREPARED) {
+                prepared.put(words[2], Set.copyOf(touched));
+            }
+            return false;
+        }
+        Set<String> tables = Objects.requireNonNullElse(prepared.remove(words[2]), Set.of(Change.ALL_TABLES));
+        if (words[1].equals("COMMIT")) {
+            tables.forEach(frame::requestSnapshot);
+        }
+        return true;
+    }
+
+    private void map(ByteBuffer in) throws SQLException {
+        long number = BinlogValues.littleEndian(in, 6);
+        in.getShort();
+        String database = name(in, in.get() & 0xff);
+        String name = name(in, in.get() & 0xff);
+        if (!catalog.isOwnDatabase(database) || !rules.selects(new TableName("", name), List.of())) {
+            mapped.remove(number);
+            return;
+        }
+        byte[] types = new byte[packed(in)];
+        in.get(types);
+        packed(in);
+        int[] metadata = new int[types.length];
+        for (int i = 0; i < types.length; i++) {
+            metadata[i] = (int) BinlogValues.littleEndian(in, BinlogValues.metadataBytes(types[i] & 0xff));
+        }
+        if (!definitions.containsKey(name)) {
+            definitions.put(name, define(name));
+        }
+        mapped.put(number, new Mapped(definitions.get(name), types, metadata));
+    }
+
+    private Table define(String name) throws SQLException {
+        Table unreadable = new Table(catalog.id(name), "", null, null);
+        Optional<SourceTable> found = catalog.read(name).stream().findFirst().filter(table -> table.problem() == null);
+        try {
+            return found.isEmpty() ? unreadable : new Table(unreadable.id(), TablePlan.layout(found.get(), rules.masks(found.get())),
+                    found.get().columns().stream().map(BinlogValues.Column::of).toList(), rules.masks(found.get()));
+        } catch (UnsupportedTableException _) {
+            return unreadable;
+        }
+    }
+
+    private void rows(ByteBuffer in, int kind, boolean version2, boolean compressed, FrameBuilder frame) throws SQLException {
+        Mapped source = mapped.get(BinlogValues.littleEndian(in, 6));
+        if (source == null) {
+            return;
+        }
+        Table table = source.table();
+        touched.add(table.id());
+        if (distributed) {
+            return;
+        }
+        in.getShort();
+        in.position(in.position() + (version2 ? in.getChar(in.position()) : 0));
+        Operation operation = List.of(Operation.INSERT, Operation.UPDATE, Operation.DELETE).get(kind);
+        int count = packed(in);
+        boolean whole = isFull(in, count) && (operation != Operation.UPDATE || isFull(in, count));
+        // MariaDB adds hidden columns at the end for long unique keys.
+        if (!whole || table.columns() == null || count < table.columns().size()) {
+            frame.requestSnapshot(table.id());
+            return;
+        }
+        ByteBuffer body = compressed ? inflate(in) : in;
+        try {
+            while (body.hasRemaining()) {
+                String[] before = operation == Operation.INSERT ? null : row(body, source);
+                frame.add(operation, table.id(), table.layout(), before, operation == Operation.DELETE ? null : row(body, source), null);
+            }
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException _) {
+            frame.requestSnapshot(table.id());
+            definitions.clear();
+        }
+    }
+
+    private String[] row(ByteBuffer in, Mapped source) throws SQLException {
+        List<BinlogValues.Column> columns = source.table().columns();
+        BitSet nulls = bits(in, source.types().length);
+        String[] row = new String[columns.size()];
+        for (int i = 0; i < source.types().length; i++) {
+            if (!nulls.get(i)) {
+                String value = values.read(in, source.types()[i] & 0xff, source.metadata()[i], i < row.length ? columns.get(i) : BinlogValues.Column.HASH);
+                if (i < row.length) {
+                    row[i] = source.table().masks().get(i).apply(value);
+                }
+            }
+        }
+        return row;
+    }
+
+    private static boolean isFull(ByteBuffer in, int count) {
+        return bits(in, count).nextClearBit(0) >= count;
+    }
+
+    private static BitSet bits(ByteBuffer in, int count) {
+        return BitSet.valueOf(BinlogValues.bytes(in, (count + 7) / 8));
+    }
+
+    private static int packed(ByteBuffer in) {
+        int first = in.get() & 0xff;
+        return first < 251 ? first : (int) BinlogValues.littleEndian(in, first == 252 ? 2 : first == 253 ? 3 : 8);
+    }
+
+    private static String name(ByteBuffer in, int length) {
+        String name = new String(BinlogValues.bytes(in, length), StandardCharsets.UTF_8);
+        in.get();
+        return name;
+    }
+
+    /** MariaDB's log_bin_compress: a byte whose lowest three bits count the bytes of the length, the length, then zlib. */
+    private static ByteBuffer inflate(ByteBuffer in) throws SQLException {
+        int skipped = 1 + (in.get(in.position()) & 7);
+        try (InputStream zlib = new InflaterInputStream(new ByteArrayInputStream(in.array(), in.position() + skipped, in.remaining() - skipped))) {
+            return ByteBuffer.wrap(zlib.readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
+        } catch (IOException e) {
+            throw new SQLException("a compressed event of the binary log is damaged: " + e.getMessage(), e);
+        }
+    }
+}

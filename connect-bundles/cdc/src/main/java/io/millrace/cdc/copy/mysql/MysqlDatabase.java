@@ -1,0 +1,121 @@
+package io.millrace.cdc.copy.mysql;
+
+import io.millrace.cdc.copy.database.Connections;
+import io.millrace.cdc.copy.database.Database;
+import io.millrace.cdc.copy.database.Source;
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.plan.Engine;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.Driver;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.ConfigException;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.wiring.BundleWiring;
+
+/** A database of a MariaDB or MySQL server; which of the two it is, the server tells. */
+public final class MysqlDatabase implements Database {
+
+    private static final String DRIVER = "org.mariadb.jdbc.Driver";
+    private static final Pattern URL = Pattern.compile("(?<scheme>mariadb|mysql)://(?<user>[^:@/?#]+)(?::(?<password>[^@/?#]*))?@(?<host>\\[[0-9a-fA-F:.]+]|[\\w.-]+)"
+            + "(?::(?<port>\\d{1,5}))?/(?<database>[^/?#@]+)(?:\\?sslmode=(?<ssl>disable|require|verify-ca|verify-full))?");
+    private static final String SESSION = "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',"
+            + " sql_quote_show_create = 1, net_write_timeout = 3600, wait_timeout = 604800, sql_safe_updates = 0, sql_select_limit = 18446744073709551615";
+
+    final String user;
+    final String password;
+    final String host;
+    final int port;
+    final String sslMode;
+    private final String scheme;
+    private final String database;
+
+    /** @throws ConfigException if the URL is malformed; the message does not repeat it */
+    public MysqlDatabase(String url) {
+        Matcher parts = URL.matcher(url.strip());
+        if (!parts.matches() || Pattern.compile("%(?![0-9a-fA-F]{2})").matcher(url).find()) {
+            throw new ConfigException("database.url must have the form mariadb://user:password@host:port/database, optionally with ?sslmode=disable, require, verify-ca or"
+                    + " verify-full; in the password write %40 for @, %2F for /, %3F for ?, %23 for # and %25 for %");
+        }
+        scheme = parts.group("scheme");
+        user = decode(parts.group("user"));
+        password = decode(Objects.requireNonNullElse(parts.group("password"), ""));
+        host = parts.group("host");
+        port = Integer.parseInt(Objects.requireNonNullElse(parts.group("port"), "3306"));
+        database = decode(parts.group("database"));
+        // MySQL always has a certificate, and its default authentication needs TLS.
+        sslMode = Objects.requireNonNullElse(parts.group("ssl"), scheme.equals("mysql") ? "require" : "disable");
+    }
+
+    private static String decode(String text) {
+        return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public Source openSource(String copyId, Connections connections) throws SQLException {
+        return new MysqlSource(this, copyId, connections);
+    }
+
+    @Override
+    public Target openTarget(Connections connections) throws SQLException {
+        return new MysqlTarget(connect(connections));
+    }
+
+    @Override
+    public String displayUrl() {
+        return scheme + "://" + host + ":" + port + "/" + database;
+    }
+
+    Sql connect(Connections connections) throws SQLException {
+        Properties properties = new Properties();
+        properties.putAll(Map.of("user", user, "password", password, "sslMode", sslMode.equals("require") ? "trust" : sslMode, "connectTimeout", "20000",
+                "allowLocalInfile", "false", "tinyInt1isBit", "false"));
+        Sql sql = connections.add(driver().connect("jdbc:mariadb://" + host + ":" + port + "/", properties));
+        try {
+            sql.execute(SESSION);
+            sql.execute("USE " + Engine.MYSQL.quote(database));
+        } catch (SQLException e) {
+            sql.close();
+            throw e;
+        }
+        return sql;
+    }
+
+    static Engine engine(Sql sql) throws SQLException {
+        return sql.text("SELECT version()").contains("MariaDB") ? Engine.MARIADB : Engine.MYSQL;
+    }
+
+    static String identity(Sql sql, Engine engine) throws SQLException {
+        return sql.text("SELECT concat_ws('/', " + (engine == Engine.MYSQL ? "@@server_uuid" : "@@server_id, @@hostname, @@port") + ", database())");
+    }
+
+    private static Driver driver() throws SQLException {
+        List<ClassLoader> loaders = new ArrayList<>(List.of(MysqlDatabase.class.getClassLoader()));
+        Bundle own = FrameworkUtil.getBundle(MysqlDatabase.class);
+        for (Bundle bundle : own == null ? new Bundle[0] : own.getBundleContext().getBundles()) {
+            BundleWiring wiring = bundle.getState() == Bundle.ACTIVE ? bundle.adapt(BundleWiring.class) : null;
+            if (wiring != null && wiring.getClassLoader() != null) {
+                loaders.add(wiring.getClassLoader());
+            }
+        }
+        for (ClassLoader loader : loaders) {
+            if (loader.getResource(DRIVER.replace('.', '/') + ".class") != null) {
+                try {
+                    return (Driver) loader.loadClass(DRIVER).getConstructor().newInstance();
+                } catch (ReflectiveOperationException e) {
+                    throw new SQLException("MariaDB's JDBC driver is installed but cannot be loaded: " + e, e);
+                }
+            }
+        }
+        throw new SQLException("MariaDB and MySQL need a driver (LGPL); run: millrace plugin install mvn:org.mariadb.jdbc:mariadb-java-client:3.5.6");
+    }
+}

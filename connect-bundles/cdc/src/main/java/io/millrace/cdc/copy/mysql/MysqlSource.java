@@ -1,0 +1,282 @@
+package io.millrace.cdc.copy.mysql;
+
+import io.millrace.cdc.copy.database.ChangeLog;
+import io.millrace.cdc.copy.database.Connections;
+import io.millrace.cdc.copy.database.Counter;
+import io.millrace.cdc.copy.database.RowSink;
+import io.millrace.cdc.copy.database.Snapshot;
+import io.millrace.cdc.copy.database.Source;
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.log.FrameBuilder;
+import io.millrace.cdc.copy.plan.Engine;
+import io.millrace.cdc.copy.plan.Rules;
+import io.millrace.cdc.copy.plan.SourceTable;
+import io.millrace.cdc.copy.plan.TableName;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** MariaDB or MySQL as a source. A position is the binary log's file number in the upper 32 bits and the offset in the lower. Nothing is created on the server. */
+final class MysqlSource implements Source {
+
+    private static final Map<String, String> REQUIRED = new TreeMap<>(Map.of("log_bin", "ON", "binlog_format", "ROW", "binlog_row_image", "FULL",
+            "binlog_row_value_options", "", "binlog_transaction_compression", "OFF"));
+
+    private final MysqlDatabase database;
+    private final String copyId;
+    private final Connections connections;
+    private final Sql sql;
+    private final Engine engine;
+    private final MysqlCatalog catalog;
+    private final String statusQuery;
+
+    MysqlSource(MysqlDatabase database, String copyId, Connections connections) throws SQLException {
+        this.database = database;
+        this.copyId = copyId;
+        this.connections = connections;
+        this.sql = database.connect(connections);
+        this.engine = MysqlDatabase.engine(sql);
+        this.catalog = new MysqlCatalog(sql, engine);
+        this.statusQuery = engine == Engine.MARIADB || sql.text("SELECT version()").matches("(5|8\\.[01])\\..*") ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS";
+    }
+
+    static long position(String file, long offset) {
+        return Long.parseLong(file.substring(file.lastIndexOf('.') + 1)) << 32 | offset;
+    }
+
+    @Override
+    public Engine engine() {
+        return engine;
+    }
+
+    @Override
+    public String identity() throws SQLException {
+        return MysqlDatabase.identity(sql, engine);
+    }
+
+    @Override
+    public List<String> problems() throws SQLException {
+        List<String> problems = new ArrayList<>();
+        Map<String, String> variables = new HashMap<>();
+        sql.each("SHOW GLOBAL VARIABLES", row -> variables.put(row.getString(1), row.getString(2)));
+        REQUIRED.forEach((name, value) -> {
+            if (!variables.getOrDefault(name, value).equals(value)) {
+                problems.add(name + " is " + variables.get(name) + "; set " + name + "=" + value + " in the server's configuration");
+            }
+        });
+        if (variables.get("version").matches("(5|10\\.[0-4])\\..*")) {
+            problems.add("the server is older than MariaDB 10.5 or MySQL 8.0; upgrade it");
+        }
+        if (variables.getOrDefault("log_slave_updates", "ON").equals("OFF") && sql.list("SHOW GLOBAL STATUS LIKE 'Slave_running'", row -> row.getString(2)).contains("ON")) {
+            problems.add("the server is a replica that does not log what it replicates; set log_slave_updates=ON, or use the primary");
+        }
+        if (problems.isEmpty()) {
+            checkLog(problems);
+        }
+        return problems;
+    }
+
+    private void checkLog(List<String> problems) throws SQLException {
+        try {
+            sql.each(statusQuery, row -> {
+                List<String> only = List.of(row.getString(3).split(","));
+                if ((!row.getString(3).isEmpty() && only.stream().noneMatch(catalog::isOwnDatabase)) || Stream.of(row.getString(4).split(",")).anyMatch(catalog::isOwnDatabase)) {
+                    problems.add("binlog_do_db or binlog_ignore_db keeps the database out of the binary log; change that setting");
+                }
+            });
+            // Another server id than the running copy's, which the server would disconnect.
+            try (BinlogStream stream = new BinlogStream(database, copyId + " check", file(position()), position())) {
+                stream.next(Duration.ofSeconds(10));
+            }
+        } catch (SQLException e) {
+            problems.add("the binary log cannot be read (" + Sql.reason(e) + "); run GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO " + sql.text("SELECT current_user()"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("interrupted", e);
+        }
+        if (engine == Engine.MYSQL && sql.list("SHOW GRANTS", row -> row.getString(1)).stream().noneMatch(grant -> grant.matches(".*(LOCK TABLES|ALL PRIVILEGES).*"))) {
+            problems.add("a snapshot locks its table for a moment; run GRANT LOCK TABLES ON " + engine.quote(sql.text("SELECT database()")) + ".* TO " + sql.text("SELECT current_user()"));
+        }
+    }
+
+    @Override
+    public List<String> omissions() throws SQLException {
+        return sql.list("""
+                SELECT concat(kind, ': ', group_concat(name ORDER BY name SEPARATOR ', ')) FROM (
+                  SELECT IF(table_type = 'VIEW', 'views', 'sequences') AS kind, table_name AS name FROM information_schema.tables
+                    WHERE table_schema = database() AND table_type IN ('VIEW', 'SEQUENCE')
+                  UNION ALL SELECT 'triggers', trigger_name FROM information_schema.triggers WHERE trigger_schema = database()
+                  UNION ALL SELECT 'routines', routine_name FROM information_schema.routines WHERE routine_schema = database()
+                  UNION ALL SELECT DISTINCT 'partitioning of', table_name FROM information_schema.partitions WHERE table_schema = database() AND partition_name IS NOT NULL) o
+                GROUP BY kind""", row -> row.getString(1));
+    }
+
+    @Override
+    public long position() throws SQLException {
+        return sql.list(statusQuery, row -> position(row.getString(1), row.getLong(2))).stream().findFirst()
+                .orElseThrow(() -> new SQLException("the server has no binary log; set log_bin in its configuration"));
+    }
+
+    @Override
+    public String schemaVersion() {
+        return null;
+    }
+
+    @Override
+    public List<SourceTable> tables() throws SQLException {
+        return catalog.read(null);
+    }
+
+    @Override
+    public Map<String, Long> estimatedRows() throws SQLException {
+        Map<String, Long> rows = new HashMap<>();
+        sql.each("SELECT table_name, table_rows FROM information_schema.tables WHERE table_schema = database()", row -> rows.put(catalog.id(row.getString(1)), row.getLong(2)));
+        return rows;
+    }
+
+    @Override
+    public void publish(String tableId, boolean published) {
+        // The binary log has all tables.
+    }
+
+    @Override
+    public Snapshot snapshot(TableName only, Duration timeout) throws SQLException {
+        sql.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+        if (engine == Engine.MARIADB) {
+            sql.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+            List<String> place = sql.list("SHOW STATUS LIKE 'binlog_snapshot_%'", row -> row.getString(2));
+            return new MysqlSnapshot(position(place.get(0), Long.parseLong(place.get(1))));
+        }
+        // MySQL does not tell a snapshot's position, so the tables must stand still while it is read.
+        List<TableName> locked = tables().stream().map(SourceTable::name).filter(name -> only == null || name.equals(only)).toList();
+        try (Sql locks = database.connect(connections)) {
+            if (!locked.isEmpty()) {
+                locks.execute("SET lock_wait_timeout = 3");
+                locks.execute(locked.stream().map(name -> engine.quote(name) + " READ").collect(Collectors.joining(", ", "LOCK TABLES ", "")));
+            }
+            long position = position();
+            sql.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+            return new MysqlSnapshot(position);
+        }
+    }
+
+    @Override
+    public boolean canResume(long position) throws SQLException {
+        return file(position) != null;
+    }
+
+    /** @return null if the server no longer has the position */
+    private String file(long position) throws SQLException {
+        return sql.list("SHOW BINARY LOGS", row -> position(row.getString(1), 0) <= position && position <= position(row.getString(1), Math.min(row.getLong(2), 0xffffffffL))
+                ? row.getString(1) : null).stream().filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    @Override
+    public long startLog() throws SQLException {
+        return position();
+    }
+
+    @Override
+    public ChangeLog readLog(long position, Rules rules) throws SQLException {
+        BinlogDecoder decoder = new BinlogDecoder(catalog, rules, new BinlogValues(sql), position);
+        BinlogStream stream = new BinlogStream(database, copyId, file(position), position);
+        return new ChangeLog() {
+            @Override
+            public void read(FrameBuilder frame) throws SQLException, InterruptedException {
+                byte[] event = stream.next(Duration.ofMillis(20));
+                while (event != null) {
+                    decoder.decode(event, frame);
+                    event = frame.isFull() ? null : stream.next(Duration.ZERO);
+                }
+            }
+
+            @Override
+            public void acknowledge(long acknowledged) {
+                // The server discards its log by age.
+            }
+
+            @Override
+            public void close() {
+                stream.close();
+            }
+        };
+    }
+
+    @Override
+    public List<Counter> counters() throws SQLException {
+        List<Counter> counters = new ArrayList<>();
+        for (SourceTable table : tables()) {
+            for (SourceTable.Column column : table.columns()) {
+                if ("AUTO_INCREMENT".equals(column.automatic())) {
+                    catalog.definition(table.name().name()).filter(definition -> definition.nextValue() > 0)
+                            .ifPresent(definition -> counters.add(new Counter(table.id(), column.name(), List.of(), definition.nextValue(), false)));
+                }
+            }
+        }
+        return counters;
+    }
+
+    @Override
+    public void removeLog() {
+        // Nothing was created.
+    }
+
+    @Override
+    public void close() {
+        sql.close();
+    }
+
+    private final class MysqlSnapshot implements Snapshot {
+
+        private final long position;
+
+        MysqlSnapshot(long position) {
+            this.position = position;
+        }
+
+        @Override
+        public long position() {
+            return position;
+        }
+
+        @Override
+        public List<SourceTable> tables() throws SQLException {
+            return catalog.read(null);
+        }
+
+        /** A schema change since the snapshot began is in the log after its position, and brings another snapshot. */
+        @Override
+        public Optional<SourceTable> lock(SourceTable table) throws SQLException {
+            try {
+                sql.text("SELECT 1 FROM " + engine.quote(table.name()) + " LIMIT 1");
+            } catch (SQLException e) {
+                // The table is gone, or was rebuilt after the snapshot began.
+                if (e.getErrorCode() == 1146 || e.getErrorCode() == 1412) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
+            return catalog.read(table.name().name()).stream().findFirst();
+        }
+
+        @Override
+        public void scan(SourceTable table, RowSink rows) throws SQLException {
+            TableScan scan = new TableScan();
+            table.columns().forEach(column -> scan.add(column.name(), column.type(), column.baseType()));
+            scan.run(sql, table.name(), "", rows);
+        }
+
+        @Override
+        public void unlock() {
+            // With a binary log the server keeps metadata locks until the transaction ends.
+        }
+    }
+}

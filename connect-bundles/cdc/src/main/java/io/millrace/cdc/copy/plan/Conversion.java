@@ -1,0 +1,63 @@
+package io.millrace.cdc.copy.plan;
+
+import java.net.InetAddress;
+import java.util.regex.Pattern;
+
+/**
+ * How the source's text of a value becomes text that the target reads as the same value. Binary values are {@code \x} and hexadecimal digits on all
+ * servers. The names are stored in the target.
+ */
+public enum Conversion {
+
+    NONE,
+    /** PostgreSQL cannot store the character NUL. */
+    TEXT_WITHOUT_NUL,
+    /** A date, timestamp or time with the same notation on both sides, apart from trailing zeros. */
+    TEMPORAL,
+    ADD_UTC,
+    REMOVE_UTC,
+    BOOLEAN_TO_NUMBER,
+    FLOAT,
+    DOUBLE,
+    INET;
+
+    private static final Pattern TRAILING_ZEROS = Pattern.compile("(\\.\\d*[1-9])0+(?!\\d)|\\.0+(?!\\d)");
+
+    /** @param replace see {@link Rules#replaceInvalidValues} */
+    String toTarget(String value, boolean replace) throws InvalidValueException {
+        return switch (this) {
+            case NONE, INET -> value;
+            case TEXT_WITHOUT_NUL -> value.indexOf(0) < 0 ? value : replaced(replace, value.replace("\0", ""), "the character NUL");
+            case TEMPORAL -> isInvalidDate(value) ? replaced(replace, null, value) : value;
+            case ADD_UTC -> isInvalidDate(value) ? replaced(replace, null, value) : value + "+00";
+            case REMOVE_UTC -> isInvalidDate(value) ? replaced(replace, null, value) : value.substring(0, value.length() - "+00".length());
+            case BOOLEAN_TO_NUMBER -> value.equals("t") ? "1" : "0";
+            case FLOAT, DOUBLE -> value;
+        };
+    }
+
+    /** Equal for two texts of the target's type exactly if they are the same value. */
+    String comparable(String value) {
+        return switch (this) {
+            case NONE, TEXT_WITHOUT_NUL, BOOLEAN_TO_NUMBER -> value;
+            case TEMPORAL, ADD_UTC, REMOVE_UTC -> TRAILING_ZEROS.matcher(value).replaceFirst("$1");
+            // Adding zero removes the sign of -0, which MariaDB and MySQL do not keep.
+            case FLOAT -> Float.toString(Float.parseFloat(value) + 0f);
+            case DOUBLE -> Double.toString(Double.parseDouble(value) + 0d);
+            case INET -> value.contains("/") ? value : InetAddress.ofLiteral(value).getHostAddress();
+        };
+    }
+
+    private static boolean isInvalidDate(String value) {
+        boolean date = value.length() >= 10 && value.charAt(4) == '-';
+        return date ? value.startsWith("0000") || value.startsWith("00", 5) || value.startsWith("00", 8) || value.endsWith("BC")
+                : value.endsWith("infinity") || value.indexOf('-') > 4;
+    }
+
+    private static String replaced(boolean replace, String replacement, String what) throws InvalidValueException {
+        if (!replace) {
+            throw new InvalidValueException("the target cannot store " + what + "; correct the row, or set on.invalid.value=replace");
+        }
+        return replacement;
+    }
+}

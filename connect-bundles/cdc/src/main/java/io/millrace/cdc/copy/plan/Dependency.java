@@ -1,0 +1,20 @@
+package io.millrace.cdc.copy.plan;
+
+import java.util.List;
+
+/**
+ * Something that must exist in a PostgreSQL target before a table can.
+ *
+ * @param name   quoted and qualified
+ * @param create harmless to repeat, except for a type
+ * @param labels of an enum
+ */
+public record Dependency(Kind kind, String name, String create, List<String> labels) {
+
+    public enum Kind { SCHEMA, EXTENSION, TYPE, ENUM, SEQUENCE }
+
+    public static Dependency schema(String name) {
+        String quoted = Engine.POSTGRESQL.quote(name);
+        return new Dependency(Kind.SCHEMA, quoted, "CREATE SCHEMA IF NOT EXISTS " + quoted, List.of());
+    }
+}

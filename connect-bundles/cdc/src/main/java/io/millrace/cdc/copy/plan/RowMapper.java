@@ -1,0 +1,101 @@
+package io.millrace.cdc.copy.plan;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Turns rows of the source into rows of the target. */
+public final class RowMapper {
+
+    private final List<TargetTable.Column> columns;
+    private final int[] key;
+    private final List<Mask> masks;
+    private final boolean replaceInvalidValues;
+    private final boolean verbatim;
+
+    public RowMapper(TablePlan plan, Rules rules) throws UnsupportedTableException {
+        this.columns = plan.target().writtenColumns();
+        this.key = plan.target().keyPositions();
+        this.masks = rules.masks(plan.source());
+        this.replaceInvalidValues = rules.replaceInvalidValues();
+        this.verbatim = columns.size() == masks.size() && columns.stream().allMatch(column -> column.conversion() == Conversion.NONE && column.mask().isEmpty());
+    }
+
+    /** @param line a row of a snapshot, not yet masked */
+    public byte[] fromSnapshot(byte[] line) throws InvalidValueException {
+        return verbatim ? line : CopyText.encode(convert(masked(line)));
+    }
+
+    /** @param source already masked */
+    public String[] convert(String[] source) throws InvalidValueException {
+        if (verbatim) {
+            return source;
+        }
+        String[] row = new String[columns.size()];
+        for (int i = 0; i < row.length; i++) {
+            row[i] = value(source, i);
+        }
+        return row;
+    }
+
+    /** The target's key of a masked source row. */
+    public List<String> convertKey(String[] source) throws InvalidValueException {
+        String[] values = new String[key.length];
+        for (int i = 0; i < key.length; i++) {
+            values[i] = value(source, key[i]);
+        }
+        return Arrays.asList(values);
+    }
+
+    public List<String> key(String[] targetRow) {
+        String[] values = new String[key.length];
+        for (int i = 0; i < key.length; i++) {
+            values[i] = targetRow[key[i]];
+        }
+        return Arrays.asList(values);
+    }
+
+    /** A target row in a form that is the same whether the copy made it or the target printed it. */
+    public byte[] comparable(byte[] line) {
+        if (verbatim) {
+            return line;
+        }
+        String[] row = CopyText.decode(line);
+        for (int i = 0; i < row.length; i++) {
+            row[i] = row[i] == null ? null : columns.get(i).conversion().comparable(row[i]);
+        }
+        return CopyText.encode(row);
+    }
+
+    /** For messages, such as {@code (id)=(7)}. */
+    public String describe(List<String> keyValues) {
+        return Arrays.stream(key).mapToObj(position -> columns.get(position).name()).collect(Collectors.joining(", ", "(", ")="))
+                + keyValues.stream().map(value -> value == null || value.length() <= 60 ? value : value.substring(0, 60) + "...").collect(Collectors.joining(", ", "(", ")"));
+    }
+
+    public String describeSnapshotRow(byte[] line) {
+        return describeMaskedRow(masked(line));
+    }
+
+    public String describeMaskedRow(String[] source) {
+        return describe(Arrays.stream(key).mapToObj(position -> source[columns.get(position).position()]).toList());
+    }
+
+    private String[] masked(byte[] line) {
+        String[] row = CopyText.decode(line);
+        for (int i = 0; i < row.length; i++) {
+            row[i] = masks.get(i).apply(row[i]);
+        }
+        return row;
+    }
+
+    private String value(String[] source, int index) throws InvalidValueException {
+        TargetTable.Column column = columns.get(index);
+        String value = source[column.position()];
+        try {
+            return value == null ? null : column.conversion().toTarget(value, replaceInvalidValues);
+        } catch (InvalidValueException e) {
+            throw new InvalidValueException("column " + column.name() + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.millrace.cdc.copy.plan;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The user's choice of tables, names and columns. A table is written as {@code name} or {@code schema.name}; what is said of it also holds for its
+ * partitions and children, except its new name.
+ *
+ * @param tables               patterns in which {@code *} stands for any text; empty for all tables
+ * @param renames              {@code table} to {@code table}, or {@code schema.*} to {@code schema.*}
+ * @param replaceInvalidValues whether a zero date becomes NULL and NUL characters are removed where the target cannot hold them
+ */
+public record Rules(List<String> tables, List<String> excludedTables, Map<String, String> renames, List<ColumnRule> columns, boolean replaceInvalidValues) {
+
+    private static final String ALL = ".*";
+
+    public record ColumnRule(String table, String column, Mask mask) {
+
+        boolean isAbout(TableName name, List<TableName> ancestors) {
+            return names(table, name) || ancestors.stream().anyMatch(ancestor -> names(table, ancestor));
+        }
+
+        @Override
+        public String toString() {
+            return table + "." + column;
+        }
+    }
+
+    public boolean selects(TableName name, List<TableName> ancestors) {
+        List<TableName> family = Stream.concat(Stream.of(name), ancestors.stream()).toList();
+        Predicate<String> fits = pattern -> family.stream().anyMatch(member -> matches(pattern, member));
+        return (tables.isEmpty() || tables.stream().anyMatch(fits)) && excludedTables.stream().noneMatch(fits);
+    }
+
+    /**
+     * @return one mask for each column
+     * @throws UnsupportedTableException if a rule's column is gone: under a new name it would be copied in the clear
+     */
+    public List<Mask> masks(TableName name, List<TableName> ancestors, List<String> columnNames) throws UnsupportedTableException {
+        List<Mask> masks = new ArrayList<>(Collections.nCopies(columnNames.size(), Mask.NONE));
+        for (ColumnRule rule : columns) {
+            if (rule.isAbout(name, ancestors)) {
+                int position = columnNames.indexOf(rule.column());
+                if (position < 0) {
+                    throw new UnsupportedTableException("it has no stored column " + rule.column() + " to exclude or mask; correct exclude.columns or mask.columns");
+                }
+                masks.set(position, rule.mask());
+            }
+        }
+        return masks;
+    }
+
+    public List<Mask> masks(SourceTable table) throws UnsupportedTableException {
+        return masks(table.name(), table.lineage().ancestors(), table.loggedColumns().stream().map(SourceTable.Column::name).toList());
+    }
+
+    /** Whether the column reaches the target unchanged. */
+    boolean leavesAlone(TableName name, String column) {
+        return columns.stream().noneMatch(rule -> names(rule.table(), name) && rule.column().equals(column));
+    }
+
+    TableName targetName(TableName source, Engine target) {
+        String schema = source.schema().isEmpty() ? "public" : source.schema();
+        String wholeSchema = renames.getOrDefault(source.schema() + ALL, renames.get("*"));
+        schema = wholeSchema == null ? schema : wholeSchema.substring(0, wholeSchema.length() - ALL.length());
+        String renamed = renames.getOrDefault(source.toString(), renames.get(source.name()));
+        if (target != Engine.POSTGRESQL) {
+            return new TableName("", renamed == null ? source.name() : renamed);
+        }
+        int dot = renamed == null ? -1 : renamed.indexOf('.');
+        return new TableName(dot < 0 ? schema : renamed.substring(0, dot), renamed == null ? source.name() : renamed.substring(dot + 1));
+    }
+
+    /** One sentence for each rule that is about none of these tables. */
+    public List<String> unmatched(List<TableName> all) {
+        List<String> unmatched = new ArrayList<>();
+        BiConsumer<String, Collection<String>> check = (setting, patterns) -> patterns.stream()
+                .filter(pattern -> all.stream().noneMatch(table -> matches(pattern, table)))
+                .forEach(pattern -> unmatched.add(setting + ": the source has no table " + pattern));
+        check.accept("tables", tables);
+        check.accept("exclude.tables", excludedTables);
+        check.accept("rename", renames.keySet());
+        orphans(all).forEach(rule -> unmatched.add("the rule for the column " + rule + ": the source has no table " + rule.table()));
+        return unmatched;
+    }
+
+    List<ColumnRule> orphans(List<TableName> all) {
+        return columns.stream().filter(rule -> all.stream().noneMatch(table -> names(rule.table(), table))).toList();
+    }
+
+    private static boolean names(String written, TableName table) {
+        return written.equals(table.name()) || written.equals(table.toString());
+    }
+
+    private static boolean matches(String pattern, TableName table) {
+        return glob(pattern, table.name()) || glob(pattern, table.toString());
+    }
+
+    private static boolean glob(String pattern, String text) {
+        String[] parts = pattern.split("\\*", -1);
+        if (parts.length == 1 || !text.startsWith(parts[0])) {
+            return pattern.equals(text);
+        }
+        int from = parts[0].length();
+        for (int i = 1; i < parts.length - 1; i++) {
+            int found = text.indexOf(parts[i], from);
+            if (found < 0) {
+                return false;
+            }
+            from = found + parts[i].length();
+        }
+        return text.substring(from).endsWith(parts[parts.length - 1]);
+    }
+}

@@ -1,0 +1,78 @@
+package io.millrace.cdc.copy.plan;
+
+import java.util.List;
+
+/**
+ * A table as the source's catalog describes it. Stored in the target as JSON: components can be added, but not renamed.
+ *
+ * @param id           how the log refers to it: the OID on PostgreSQL, else the name
+ * @param key          the columns that identify a row in the log; empty if only all columns together do
+ * @param identity     the columns that PostgreSQL's log marks as the replica identity
+ * @param dependencies in the order in which they can be created
+ * @param problem      why its changes cannot be read, with the fix; null if they can
+ */
+public record SourceTable(String id, TableName name, List<Column> columns, List<String> key, List<String> identity, List<Constraint> constraints,
+        List<ForeignKey> foreignKeys, List<Dependency> dependencies, Lineage lineage, Storage storage, String problem) {
+
+    /**
+     * Components that do not apply are null.
+     *
+     * @param id           survives a rename where the server has such an id
+     * @param type         as in CREATE TABLE
+     * @param baseType     the type's bare name, such as {@code int4} or {@code varchar}
+     * @param logType      what must be equal for a row of the log to belong to this definition; null if the log omits the column
+     * @param defaultValue an SQL expression
+     * @param generated    the clause that generates its values from other columns
+     * @param automatic    the clause that numbers or stamps it: identity, AUTO_INCREMENT or ON UPDATE
+     */
+    public record Column(String id, String name, String type, String baseType, String logType, String collation, boolean notNull, String defaultValue,
+            String generated, String automatic) {}
+
+    /**
+     * An index or a constraint other than a foreign key.
+     *
+     * @param columns    all that it refers to
+     * @param plain      whether it is a B-tree of exactly these whole columns, in this order, over all rows
+     * @param definition in the source's dialect
+     */
+    public record Constraint(String name, Kind kind, List<String> columns, boolean plain, String definition) {
+
+        public enum Kind { PRIMARY_KEY, UNIQUE, OTHER_CONSTRAINT, UNIQUE_INDEX, INDEX }
+    }
+
+    /** @param options such as {@code ON DELETE CASCADE}, in the source's dialect */
+    public record ForeignKey(String name, List<String> columns, TableName referenced, List<String> referencedColumns, String options) {}
+
+    /**
+     * Partitioning and inheritance on PostgreSQL.
+     *
+     * @param ancestors    parents, their parents, and so on
+     * @param bound        {@code FOR VALUES ...} of a partition, else null
+     * @param partitionKey of a partitioned table, which has no rows of its own; else null
+     */
+    public record Lineage(List<TableName> parents, List<TableName> ancestors, String bound, String partitionKey) {
+
+        public static final Lineage NONE = new Lineage(List.of(), List.of(), null, null);
+    }
+
+    /**
+     * Shows that rows may have changed without a trace in the log.
+     *
+     * @param file        changes when the table is rewritten, truncated or vacuumed in full
+     * @param columns     changes with any ALTER of a column
+     * @param publication changes when the table leaves or joins the publication
+     */
+    public record Storage(long file, long columns, long publication) {
+
+        public static final Storage UNKNOWN = new Storage(0, 0, 0);
+    }
+
+    /** The columns of a row in the log and in a snapshot, in order. */
+    public List<Column> loggedColumns() {
+        return columns.stream().filter(column -> column.logType() != null).toList();
+    }
+
+    public boolean hasRows() {
+        return lineage.partitionKey() == null;
+    }
+}

@@ -1,0 +1,10 @@
+package io.millrace.cdc.copy.plan;
+
+/** @param schema empty on MariaDB and MySQL, where the URL names the database */
+public record TableName(String schema, String name) {
+
+    @Override
+    public String toString() {
+        return schema.isEmpty() ? name : schema + "." + name;
+    }
+}

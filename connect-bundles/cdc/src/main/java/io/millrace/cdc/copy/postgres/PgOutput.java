@@ -1,0 +1,135 @@
+package io.millrace.cdc.copy.postgres;
+
+import io.millrace.cdc.copy.log.Change.Operation;
+import io.millrace.cdc.copy.log.FrameBuilder;
+import io.millrace.cdc.copy.plan.Mask;
+import io.millrace.cdc.copy.plan.Rules;
+import io.millrace.cdc.copy.plan.TableName;
+import io.millrace.cdc.copy.plan.TablePlan;
+import io.millrace.cdc.copy.plan.UnsupportedTableException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Decodes version 1 of PostgreSQL's logical replication protocol ("Logical Replication Message Formats" in its manual). Values stay the server's text. */
+final class PgOutput {
+
+    interface Ancestors {
+        List<TableName> of(String tableId) throws SQLException;
+    }
+
+    /** @param masks null if the rules do not fit the columns, so that no value may be passed on */
+    private record Relation(String id, String layout, List<Mask> masks, BitSet identity) {}
+
+    private final Rules rules;
+    private final Ancestors ancestors;
+    private final Map<Integer, Relation> relations = new HashMap<>();
+
+    PgOutput(Rules rules, Ancestors ancestors) {
+        this.rules = rules;
+        this.ancestors = ancestors;
+    }
+
+    void decode(ByteBuffer message, FrameBuilder frame) throws SQLException {
+        byte type = message.get();
+        switch (type) {
+            case 'B' -> frame.begin(message.getLong());
+            case 'C' -> frame.reach(message.getLong(message.position() + 1 + Long.BYTES));
+            case 'R' -> relation(message);
+            case 'I' -> change(Operation.INSERT, message, frame);
+            case 'U' -> change(Operation.UPDATE, message, frame);
+            case 'D' -> change(Operation.DELETE, message, frame);
+            case 'T' -> {
+                int count = message.getInt();
+                message.get();
+                for (int i = 0; i < count; i++) {
+                    frame.add(Operation.TRUNCATE, Integer.toUnsignedString(message.getInt()), "", null, null, null);
+                }
+            }
+            // Origins and type names.
+            case 'O', 'Y' -> { }
+            default -> throw new SQLException("the server sent the unknown replication message " + (char) type);
+        }
+    }
+
+    private void relation(ByteBuffer message) throws SQLException {
+        int oid = message.getInt();
+        String id = Integer.toUnsignedString(oid);
+        TableName name = new TableName(string(message), string(message));
+        message.get();
+        List<String> names = new ArrayList<>();
+        List<String> columns = new ArrayList<>();
+        BitSet identity = new BitSet();
+        for (int i = 0, count = message.getShort(); i < count; i++) {
+            identity.set(i, (message.get() & 1) != 0);
+            names.add(string(message));
+            columns.add(names.getLast() + " " + Integer.toUnsignedString(message.getInt()) + ":" + message.getInt());
+        }
+        try {
+            List<Mask> masks = rules.masks(name, rules.columns().isEmpty() ? List.of() : ancestors.of(id), names);
+            relations.put(oid, new Relation(id, TablePlan.layout(name, columns, identity.stream().mapToObj(names::get).toList(), masks), masks, identity));
+        } catch (UnsupportedTableException _) {
+            relations.put(oid, new Relation(id, "", null, identity));
+        }
+    }
+
+    private void change(Operation operation, ByteBuffer message, FrameBuilder frame) {
+        Relation relation = relations.get(message.getInt());
+        if (relation.masks() == null) {
+            frame.requestSnapshot(relation.id());
+            return;
+        }
+        String[] before = null;
+        String[] after = null;
+        BitSet omitted = new BitSet(0);
+        while (message.hasRemaining()) {
+            if (message.get() == 'N') {
+                after = tuple(message, relation, omitted);
+            } else {
+                before = tuple(message, relation, new BitSet(0));
+            }
+        }
+        // The old row has the large values of the replica identity in full.
+        for (int i = omitted.nextSetBit(0); i >= 0 && before != null; i = omitted.nextSetBit(i + 1)) {
+            if (relation.identity().get(i)) {
+                after[i] = before[i];
+                omitted.clear(i);
+            }
+        }
+        frame.add(operation, relation.id(), relation.layout(), before, after, omitted);
+    }
+
+    private static String[] tuple(ByteBuffer message, Relation relation, BitSet omitted) {
+        String[] row = new String[message.getShort()];
+        for (int i = 0; i < row.length; i++) {
+            byte kind = message.get();
+            if (kind == 't') {
+                row[i] = relation.masks().get(i).apply(text(message, message.getInt()));
+            } else if (kind == 'u') {
+                omitted.set(i);
+            }
+        }
+        return row;
+    }
+
+    private static String string(ByteBuffer message) {
+        int length = 0;
+        while (message.get(message.position() + length) != 0) {
+            length++;
+        }
+        String text = text(message, length);
+        message.get();
+        return text;
+    }
+
+    private static String text(ByteBuffer message, int length) {
+        String text = new String(message.array(), message.arrayOffset() + message.position(), length, StandardCharsets.UTF_8);
+        message.position(message.position() + length);
+        return text;
+    }
+}

@@ -1,0 +1,101 @@
+package io.millrace.cdc.copy.postgres;
+
+import io.millrace.cdc.DatabaseUrl;
+import io.millrace.cdc.copy.database.Connections;
+import io.millrace.cdc.copy.database.Database;
+import io.millrace.cdc.copy.database.RowSink;
+import io.millrace.cdc.copy.database.Source;
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.plan.Engine;
+import io.millrace.cdc.copy.plan.TableName;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyOut;
+
+/** A PostgreSQL database. All its connections print and read values in the same notation. */
+public final class PostgresDatabase implements Database {
+
+    private static final String SESSION = """
+            SET TimeZone = 'UTC'; SET IntervalStyle = 'postgres'; SET extra_float_digits = 3; SET bytea_output = 'hex'; SET lc_monetary = 'C';
+            SET xmloption = 'content'; SET standard_conforming_strings = on; SET array_nulls = on; SET search_path = ''; SET row_security = off; SET jit = off;
+            SET statement_timeout = 0; SET lock_timeout = 0; SET idle_in_transaction_session_timeout = 0; SET default_transaction_isolation = 'read committed'""";
+
+    final boolean setsReplicaIdentity;
+    private final String server;
+    private final String database;
+    private final Properties properties = new Properties();
+
+    /**
+     * @param setsReplicaIdentity whether, as a source, its tables without a key get REPLICA IDENTITY FULL
+     * @throws ConfigException if the URL is malformed; the message does not repeat it
+     */
+    public PostgresDatabase(String url, boolean setsReplicaIdentity) {
+        this.setsReplicaIdentity = setsReplicaIdentity;
+        Map<String, String> options = new HashMap<>(DatabaseUrl.parse(url));
+        server = options.remove("database.hostname") + ":" + options.remove("database.port");
+        database = options.remove("database.dbname");
+        properties.putAll(Map.of("ApplicationName", "Millrace copy", "tcpKeepAlive", "true", "binaryTransfer", "false", "loginTimeout", "20"));
+        options.forEach((name, value) -> properties.put(name.substring(name.indexOf('.') + 1), value));
+    }
+
+    @Override
+    public Source openSource(String copyId, Connections connections) throws SQLException {
+        return new PostgresSource(this, copyId, connections);
+    }
+
+    @Override
+    public Target openTarget(Connections connections) throws SQLException {
+        return new PostgresTarget(connect(connections, false));
+    }
+
+    @Override
+    public String displayUrl() {
+        return "postgresql://" + server + "/" + database;
+    }
+
+    Sql connect(Connections connections, boolean replication) throws SQLException {
+        Properties all = new Properties();
+        all.putAll(properties);
+        if (replication) {
+            all.putAll(Map.of("replication", "database", "preferQueryMode", "simple", "assumeMinServerVersion", "10"));
+        }
+        String url = "jdbc:postgresql://" + server + "/" + java.net.URLEncoder.encode(database, StandardCharsets.UTF_8);
+        Sql sql = connections.add(new org.postgresql.Driver().connect(url, all));
+        try {
+            sql.execute(SESSION);
+        } catch (SQLException e) {
+            sql.close();
+            throw e;
+        }
+        return sql;
+    }
+
+    /** A promoted standby has another timeline, and may lack the end of its predecessor's log. */
+    static String identity(Sql sql) throws SQLException {
+        return sql.text("""
+                SELECT system_identifier || '/' || (SELECT oid FROM pg_database WHERE datname = current_database())
+                  || '/' || CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END
+                FROM pg_control_system()""");
+    }
+
+    static void copyOut(Sql sql, TableName table, List<String> columns, RowSink rows) throws SQLException {
+        CopyOut copy = sql.connection().unwrap(PGConnection.class).getCopyAPI()
+                .copyOut("COPY " + Engine.POSTGRESQL.quote(table) + " (" + Engine.POSTGRESQL.quote(columns) + ") TO STDOUT");
+        try {
+            for (byte[] line = copy.readFromCopy(); line != null; line = copy.readFromCopy()) {
+                rows.accept(line);
+            }
+        } finally {
+            if (copy.isActive()) {
+                // The driver would block every further use until the rest is read.
+                sql.abort();
+            }
+        }
+    }
+}

@@ -1,0 +1,351 @@
+package io.millrace.cdc.copy.postgres;
+
+import io.millrace.cdc.copy.database.Counter;
+import io.millrace.cdc.copy.database.RowSink;
+import io.millrace.cdc.copy.database.Sql;
+import io.millrace.cdc.copy.database.Target;
+import io.millrace.cdc.copy.plan.Dependency;
+import io.millrace.cdc.copy.plan.Engine;
+import io.millrace.cdc.copy.plan.TableName;
+import io.millrace.cdc.copy.plan.TargetTable;
+import io.millrace.cdc.copy.plan.TargetTable.Phase;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
+
+/** PostgreSQL as a target. A table is altered in place and reloaded in one transaction, so it keeps its privileges and readers never see half of it. */
+final class PostgresTarget implements Target {
+
+    private static final Engine ENGINE = Engine.POSTGRESQL;
+    private static final int COPY_BUFFER_BYTES = 64 * 1024;
+    private static final String ARCHIVE = "millrace_dropped";
+    /** An arbitrary advisory lock: IF NOT EXISTS fails when two sessions create the same object at once. */
+    private static final String SERIALIZE = "SELECT pg_advisory_xact_lock(7883950202137043813)";
+
+    private final Sql sql;
+
+    PostgresTarget(Sql sql) throws SQLException {
+        this.sql = sql;
+        // Operators of extension types, and unqualified names in the user's triggers, need the usual search path. Rows are only ever looked up by key.
+        sql.execute("RESET search_path; SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off");
+        sql.connection().setAutoCommit(false);
+    }
+
+    @Override
+    public Engine engine() {
+        return ENGINE;
+    }
+
+    @Override
+    public Sql sql() {
+        return sql;
+    }
+
+    @Override
+    public String identity() throws SQLException {
+        return PostgresDatabase.identity(sql);
+    }
+
+    @Override
+    public TableName ownTable(String name) {
+        return new TableName("millrace_copy", name);
+    }
+
+    @Override
+    public void createOwnTable(TableName name, String columns) throws SQLException {
+        sql.text(SERIALIZE);
+        create(List.of(Dependency.schema(name.schema())));
+        sql.execute("CREATE TABLE IF NOT EXISTS " + ENGINE.quote(name) + " (" + columns.replace("LONGTEXT", "text") + ")");
+    }
+
+    @Override
+    public void rehearseOwnTables() throws SQLException {
+        try {
+            createOwnTable(ownTable("rehearsal"), "id int");
+        } finally {
+            sql.connection().rollback();
+        }
+    }
+
+    @Override
+    public boolean exists(TableName table) throws SQLException {
+        return sql.text("SELECT to_regclass(?)", ENGINE.quote(table)) != null;
+    }
+
+    @Override
+    public List<String> rehearse(TargetTable table) throws SQLException {
+        try {
+            create(table.dependencies());
+            if (exists(table.name())) {
+                return List.of();
+            }
+            List<String> warnings = new ArrayList<>(reset(null, table));
+            warnings.addAll(complete(table));
+            return warnings;
+        } finally {
+            sql.connection().rollback();
+        }
+    }
+
+    @Override
+    public void prepare(TargetTable table) throws SQLException {
+        sql.text(SERIALIZE);
+        create(table.dependencies());
+        commit();
+        detach(table.name());
+    }
+
+    private void create(List<Dependency> dependencies) throws SQLException {
+        for (Dependency dependency : dependencies) {
+            // IF NOT EXISTS would need the privilege to create the object.
+            String lookup = switch (dependency.kind()) {
+                case SCHEMA -> "to_regnamespace";
+                case TYPE, ENUM -> "to_regtype";
+                case SEQUENCE -> "to_regclass";
+                case EXTENSION -> null;
+            };
+            if (lookup == null || sql.text("SELECT " + lookup + "(?)", dependency.name()) == null) {
+                sql.execute(dependency.create());
+            } else if (dependency.kind() == Dependency.Kind.ENUM) {
+                addLabels(dependency);
+            }
+        }
+    }
+
+    private void addLabels(Dependency type) throws SQLException {
+        List<String> present = sql.list("SELECT enumlabel FROM pg_enum WHERE enumtypid = to_regtype(?) ORDER BY enumsortorder", row -> row.getString(1), type.name());
+        for (int i = 0; i < type.labels().size(); i++) {
+            if (!present.contains(type.labels().get(i))) {
+                String place = i > 0 ? " AFTER " + ENGINE.literal(type.labels().get(i - 1)) : present.isEmpty() ? "" : " BEFORE " + ENGINE.literal(present.getFirst());
+                sql.execute("ALTER TYPE " + type.name() + " ADD VALUE " + ENGINE.literal(type.labels().get(i)) + place);
+            }
+        }
+    }
+
+    /** Attached tables cannot be altered one by one. */
+    private void detach(TableName table) throws SQLException {
+        for (String statement : sql.list("""
+                SELECT CASE WHEN c.relispartition THEN format('ALTER TABLE %2$s DETACH PARTITION %1$s', inhrelid::regclass, inhparent::regclass)
+                  ELSE format('ALTER TABLE %s NO INHERIT %s', inhrelid::regclass, inhparent::regclass) END
+                FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid WHERE to_regclass(?) IN (inhrelid, inhparent)""", row -> row.getString(1), ENGINE.quote(table))) {
+            sql.execute(statement);
+        }
+    }
+
+    @Override
+    public void attach(TargetTable table, List<TableName> parents) throws SQLException {
+        String child = ENGINE.quote(table.name());
+        for (TableName parent : parents) {
+            if (sql.text("SELECT 1 FROM pg_inherits WHERE inhrelid = to_regclass(?) AND inhparent = to_regclass(?)", child, ENGINE.quote(parent)) == null) {
+                sql.execute(table.lineage().bound() == null ? "ALTER TABLE " + child + " INHERIT " + ENGINE.quote(parent)
+                        : "ALTER TABLE " + ENGINE.quote(parent) + " ATTACH PARTITION " + child + " " + table.lineage().bound());
+            }
+        }
+    }
+
+    @Override
+    public List<String> reset(TargetTable previous, TargetTable next) throws SQLException {
+        String name = ENGINE.quote(next.name());
+        String partitionKey = next.lineage().partitionKey();
+        if (previous == null) {
+            sql.execute("CREATE TABLE " + name + next.columns().stream().map(PostgresTarget::definition).collect(Collectors.joining(", ", " (", ")"))
+                    + (partitionKey == null ? "" : " PARTITION BY " + partitionKey));
+        } else {
+            if (partitionKey == null) {
+                truncate(next);
+            }
+            undoAll(previous.steps());
+            alterColumns(previous, next);
+        }
+        return runAll(next.steps().stream().filter(step -> step.phase() == Phase.BEFORE_ROWS).toList());
+    }
+
+    /** The table is empty. A column that the user dropped from the target comes back; one that the user added stays. */
+    private void alterColumns(TargetTable previous, TargetTable next) throws SQLException {
+        String alter = "ALTER TABLE " + ENGINE.quote(next.name()) + " ";
+        Set<String> present = Set.copyOf(sql.list("SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped",
+                row -> row.getString(1), ENGINE.quote(next.name())));
+        Map<String, TargetTable.Column> wanted = next.columns().stream().collect(Collectors.toMap(TargetTable.Column::id, column -> column));
+        boolean changed = !previous.columns().equals(next.columns());
+        Map<String, TargetTable.Column> kept = new HashMap<>();
+        // Generated columns go first and come back last, because they pin the columns that they use.
+        for (TargetTable.Column old : previous.columns().stream().sorted(Comparator.comparing(column -> column.position() >= 0)).toList()) {
+            TargetTable.Column now = wanted.get(old.id());
+            if (now == null || (changed && Math.min(old.position(), now.position()) < 0)) {
+                sql.execute(alter + "DROP COLUMN IF EXISTS " + ENGINE.quote(old.name()));
+            } else if (present.contains(old.name())) {
+                kept.put(old.id(), old);
+            }
+        }
+        // In two passes, because columns may have swapped names.
+        List<TargetTable.Column> renamed = kept.values().stream().filter(old -> !old.name().equals(wanted.get(old.id()).name())).toList();
+        for (int i = 0; i < renamed.size(); i++) {
+            sql.execute(alter + "RENAME COLUMN " + ENGINE.quote(renamed.get(i).name()) + " TO millrace_renamed_" + i);
+        }
+        for (int i = 0; i < renamed.size(); i++) {
+            sql.execute(alter + "RENAME COLUMN millrace_renamed_" + i + " TO " + ENGINE.quote(wanted.get(renamed.get(i).id()).name()));
+        }
+        for (TargetTable.Column now : next.columns().stream().sorted(Comparator.comparing(column -> column.position() < 0)).toList()) {
+            TargetTable.Column old = kept.get(now.id());
+            if (old == null) {
+                sql.execute(alter + "ADD COLUMN " + definition(now));
+            } else if (!old.type().equals(now.type()) || !old.options().equals(now.options())) {
+                sql.execute(alter + "ALTER COLUMN " + ENGINE.quote(now.name()) + " TYPE " + now.type() + now.options() + " USING NULL");
+            }
+        }
+    }
+
+    private static String definition(TargetTable.Column column) {
+        return ENGINE.quote(column.name()) + " " + column.type() + column.options();
+    }
+
+    @Override
+    public List<String> complete(TargetTable table) throws SQLException {
+        return runAll(table.steps().stream().filter(step -> step.phase() != Phase.BEFORE_ROWS).toList());
+    }
+
+    @Override
+    public void run(String statement) throws SQLException {
+        sql.atomically(() -> sql.execute("SET LOCAL enable_hashjoin = on; SET LOCAL enable_seqscan = on; " + statement));
+    }
+
+    @Override
+    public TableName archive(TableName table, List<String> columns) throws SQLException {
+        create(List.of(Dependency.schema(ARCHIVE)));
+        TableName archive;
+        int number = 1;
+        do {
+            archive = new TableName(ARCHIVE, ENGINE.shorten(table.name() + "_" + number++));
+        } while (exists(archive));
+        sql.execute("CREATE TABLE " + ENGINE.quote(archive) + " AS SELECT " + (columns.isEmpty() ? "*" : ENGINE.quote(columns)) + " FROM ONLY " + ENGINE.quote(table));
+        return archive;
+    }
+
+    @Override
+    public void drop(TableName table) throws SQLException {
+        detach(table);
+        sql.execute("DROP TABLE IF EXISTS " + ENGINE.quote(table));
+    }
+
+    @Override
+    public void insert(TargetTable table, List<byte[]> lines) throws SQLException {
+        CopyIn copy = sql.connection().unwrap(PGConnection.class).getCopyAPI()
+                .copyIn("COPY " + ENGINE.quote(table.name()) + " (" + ENGINE.quote(names(table.writtenColumns())) + ") FROM STDIN");
+        try {
+            ByteBuffer buffer = ByteBuffer.allocate(lines.size() == 1 ? 0 : COPY_BUFFER_BYTES);
+            for (byte[] line : lines) {
+                if (line.length > buffer.remaining()) {
+                    copy.writeToCopy(buffer.array(), 0, buffer.position());
+                    buffer.clear();
+                }
+                if (line.length > buffer.remaining()) {
+                    copy.writeToCopy(line, 0, line.length);
+                } else {
+                    buffer.put(line);
+                }
+            }
+            copy.writeToCopy(buffer.array(), 0, buffer.position());
+            copy.endCopy();
+        } finally {
+            if (copy.isActive()) {
+                sql.abort();
+            }
+        }
+    }
+
+    @Override
+    public int delete(TargetTable table, Collection<List<String>> keys) throws SQLException {
+        String name = ENGINE.quote(table.name());
+        List<TargetTable.Column> key = keyColumns(table);
+        if (table.key().isEmpty()) {
+            // Not every type has an equality operator, and 1.0 equals 1.00; the text tells all values apart.
+            String equal = key.stream().map(column -> "ROW(" + ENGINE.quote(column.name()) + ")::text = ROW(?::text::" + column.type() + ")::text")
+                    .collect(Collectors.joining(" AND "));
+            int deleted = 0;
+            for (List<String> row : keys) {
+                deleted += sql.update("DELETE FROM ONLY " + name + " WHERE ctid = (SELECT ctid FROM ONLY " + name + " WHERE " + equal + " LIMIT 1)", row.toArray());
+            }
+            return deleted;
+        }
+        Object[] arrays = new Object[key.size()];
+        StringJoiner aliases = new StringJoiner(", ");
+        StringJoiner equal = new StringJoiner(" AND ");
+        for (int i = 0; i < arrays.length; i++) {
+            int column = i;
+            arrays[i] = keys.stream().map(values -> values.get(column)).toArray(String[]::new);
+            aliases.add("k" + i);
+            equal.add("t." + ENGINE.quote(key.get(i).name()) + " = k.k" + i + "::" + key.get(i).type());
+        }
+        return sql.update("DELETE FROM ONLY " + name + " t USING unnest(" + String.join(", ", Collections.nCopies(arrays.length, "?::text[]")) + ") k(" + aliases
+                + ") WHERE " + equal, arrays);
+    }
+
+    @Override
+    public String[] find(TargetTable table, List<String> key) throws SQLException {
+        List<String> columns = names(table.writtenColumns());
+        List<String[]> rows = sql.list("SELECT " + ENGINE.quote(columns) + " FROM ONLY " + ENGINE.quote(table.name()) + " WHERE "
+                + keyColumns(table).stream().map(column -> ENGINE.quote(column.name()) + " = ?::text::" + column.type()).collect(Collectors.joining(" AND ")), found -> {
+                    String[] row = new String[columns.size()];
+                    for (int i = 0; i < row.length; i++) {
+                        row[i] = found.getString(i + 1);
+                    }
+                    return row;
+                }, key.toArray());
+        return rows.isEmpty() ? null : rows.getFirst();
+    }
+
+    @Override
+    public void truncate(TargetTable table) throws SQLException {
+        sql.execute("TRUNCATE ONLY " + ENGINE.quote(table.name()));
+    }
+
+    @Override
+    public void beginSnapshot() throws SQLException {
+        commit();
+        sql.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path = ''; SELECT 1; SAVEPOINT unlocked");
+    }
+
+    @Override
+    public void scan(TargetTable table, RowSink rows) throws SQLException {
+        try {
+            PostgresDatabase.copyOut(sql, table.name(), names(table.writtenColumns()), rows);
+        } finally {
+            if (!sql.connection().isClosed()) {
+                sql.execute("ROLLBACK TO SAVEPOINT unlocked");
+            }
+        }
+    }
+
+    @Override
+    public void setCounter(Counter counter, TargetTable owner) throws SQLException {
+        create(counter.sequence());
+        String sequence = counter.sequence().isEmpty() ? sql.text("SELECT pg_get_serial_sequence(?, ?)", ENGINE.quote(owner.name()), counter.column())
+                : counter.sequence().getLast().name();
+        if (sequence != null) {
+            sql.text("SELECT setval(?::regclass, ?, ?)", sequence, counter.value(), counter.used());
+        }
+        if (owner != null && !counter.sequence().isEmpty() && counter.sequence().getFirst().equals(Dependency.schema(owner.name().schema()))) {
+            sql.execute("ALTER SEQUENCE " + sequence + " OWNED BY " + ENGINE.quote(owner.name()) + "." + ENGINE.quote(counter.column()));
+        }
+    }
+
+    private static List<TargetTable.Column> keyColumns(TargetTable table) {
+        return Arrays.stream(table.keyPositions()).mapToObj(table.writtenColumns()::get).toList();
+    }
+
+    private static List<String> names(List<TargetTable.Column> columns) {
+        return columns.stream().map(TargetTable.Column::name).toList();
+    }
+}

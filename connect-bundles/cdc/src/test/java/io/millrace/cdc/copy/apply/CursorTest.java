@@ -1,0 +1,45 @@
+package io.millrace.cdc.copy.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cdc.copy.log.Change;
+import io.millrace.cdc.copy.log.Fragments;
+import io.millrace.cdc.copy.log.Frame;
+import io.millrace.cdc.copy.log.FrameBuilder;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CursorTest {
+
+    private final Cursor cursor = new Cursor(3, 77, 10, 5, 100, 90);
+
+    @Test
+    void theNextFrameAndARepeatedOneKeepTheSnapshots() {
+        assertThat(cursor.before(frame(77, 6)).generation()).isEqualTo(3);
+        assertThat(cursor.before(frame(77, 2)).generation()).isEqualTo(3);
+    }
+
+    @Test
+    void aGapOrAnotherEpochVoidsThem() {
+        assertThat(cursor.before(frame(77, 7)).generation()).isEqualTo(4);
+        assertThat(cursor.before(frame(78, 6)).generation()).isEqualTo(4);
+    }
+
+    @Test
+    void aTransactionThatSpansFramesIsWholeOnlyAfterItsLastOne() {
+        FrameBuilder builder = new FrameBuilder(100);
+        builder.begin(120);
+        builder.add(Change.Operation.INSERT, "t", "", null, new String[] {"é".repeat(600_000), null}, null);
+        Fragments fragments = new Fragments();
+        Frame first = Frame.decode(Fragments.split(builder.take(77, 6)).stream().map(fragments::add).toList().getLast());
+        builder.reach(130);
+
+        assertThat(first.changes().getFirst().after()).containsExactly("é".repeat(600_000), null);
+        assertThat(cursor.after(first, 13).betweenTransactions()).isFalse();
+        assertThat(cursor.after(first, 13).after(Frame.decode(builder.take(77, 7)), 14).betweenTransactions()).isTrue();
+    }
+
+    private static Frame frame(long epoch, long sequence) {
+        return new Frame(epoch, sequence, 100, List.of(), 0);
+    }
+}
