@@ -15,12 +15,13 @@ import {Group, Groups} from './groups.js';
 import {Job, Jobs} from './jobs.js';
 import {Message} from './message.js';
 import {awaySince} from './platform.js';
+import {Copies} from './copies.js';
 import {Plugin, Plugins} from './plugins.js';
 import {who} from './session.js';
 import {Topic, Topics} from './topics.js';
 import {empty} from './view.js';
 
-const PLACES = {'': 'Flow', topics: 'Topics', groups: 'Consumers', connectors: 'Connectors', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
+const PLACES = {'': 'Flow', topics: 'Topics', groups: 'Consumers', connectors: 'Connectors', copies: 'Copies', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
   nodes: 'Nodes'};
 
 let view = {draw: () => nothing, close: () => {}};
@@ -36,6 +37,7 @@ async function viewAt([kind = '', name, part, partition, offset]) {
     case 'new': return part === undefined ? new NewConnector() : new ConnectorForm({className: part});
     case 'edit': return new ConnectorForm({name: part});
     case 'jobs': return name === undefined ? new Jobs() : new Job(name, part);
+    case 'copies': return new Copies();
     case 'plugins': return name === undefined ? new Plugins() : new Plugin(name);
     case 'access': return new Access();
     // Charts are loaded by those who look at them.

@@ -33,13 +33,14 @@ public final class ConnectRest implements HttpResource {
         new TasksRest(herder, statuses).serve(routes);
         new OffsetsRest(herder).serve(routes);
         new DetailsRest(herder).serve(routes);
+        new CopiesRest(herder).serve(routes);
         new PluginsRest(herder).serve(routes);
         new LoggersRest(levels).serve(routes);
     }
 
     @Override
     public Set<String> paths() {
-        return Set.of("", "health", "connectors", "connector-plugins", "admin");
+        return Set.of("", "health", "connectors", "connector-plugins", "copies", "admin");
     }
 
     @Override

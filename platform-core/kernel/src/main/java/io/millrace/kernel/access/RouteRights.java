@@ -85,6 +85,9 @@ public final class RouteRights {
                     "DELETE /connectors/*/offsets", "POST /connectors/*/tasks", "POST /connectors/*/tasks/*/restart",
                     "PUT /connectors/*/fence", "PUT /connector-plugins/*/config/validate", "PUT /admin/loggers/*", "POST /jobs",
                     "DELETE /jobs/*", "POST /jobs/*/restart", "GET /jobs/*/stores/*"),
+            // A copy's status may quote rows.
+            routes(Right.CONFIGURATIONS, "GET /copies", "GET /copies/*"),
+            routes(Right.OPERATE, "POST /copies", "DELETE /copies/*", "POST /copies/*/verify", "POST /copies/*/repair", "POST /copies/*/cutover"),
             routes(Right.ADMINISTER, "POST /console/data/plugins", "POST /plugins", "PUT /plugins/*", "DELETE /plugins/*", "DELETE /plugins/*/versions/*",
                     "POST /plugins/*/rollback", "POST /plugins/leaks", "GET /plugins/files/*", "POST /plugins/*/follow", "GET /users",
                     "PUT /users/*", "DELETE /users/*"),

@@ -1,0 +1,102 @@
+package io.millrace.connect.herder;
+
+import io.millrace.api.http.HttpError;
+import io.millrace.connect.catalog.Catalog;
+import io.millrace.connect.catalog.VersionRequirement;
+import io.millrace.connect.config.CopyDefaults;
+import io.millrace.connect.config.Validation;
+import io.millrace.connect.store.TargetState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigException;
+
+/** Database copies. Each is a connector of the class {@link CopyDefaults#CONNECTOR_CLASS} under the copy's name. */
+public final class Copies {
+
+    private final Herder herder;
+    private final ConnectorDetails details;
+
+    public Copies(Herder herder) {
+        this.herder = herder;
+        this.details = new ConnectorDetails(herder);
+    }
+
+    public List<String> names() {
+        return herder.names().stream().filter(name -> herder.find(name).isPresent() && CopyDefaults.isCopy(herder.config(name))).toList();
+    }
+
+    /** @return problems, warnings and tables; nothing has changed */
+    public Map<?, ?> check(String name, Map<String, String> settings) throws InterruptedException {
+        return call("connectorCheck", config(name, settings));
+    }
+
+    /** @return what {@link #check} found */
+    public Map<?, ?> create(String name, Map<String, String> settings) throws InterruptedException {
+        if (herder.find(name).isPresent()) {
+            throw new HttpError(409, "a copy or connector named " + name + " exists already; choose another name");
+        }
+        Map<?, ?> found = check(name, settings);
+        if (found.get("problems") instanceof List<?> problems && !problems.isEmpty()) {
+            throw new HttpError(400, "copy " + name + " was not created:" + problems.stream().map(problem -> "\n  " + problem).collect(Collectors.joining()));
+        }
+        herder.put(name, config(name, settings), TargetState.STARTED, false);
+        return found;
+    }
+
+    /** What the copy tells of itself, corrected by what only the runtime knows: that it is paused, or that a task has failed. */
+    public Map<Object, Object> status(String name) throws InterruptedException {
+        Map<Object, Object> status = new LinkedHashMap<>((Map<?, ?>) details.of(require(name)));
+        HostedConnector.Status connector = herder.connector(name).status();
+        List<String> failures = Stream.concat(Stream.of(connector.trace()), connector.tasks().stream().filter(task -> task.state() == RunState.FAILED).map(TaskRunner.Status::trace))
+                .filter(trace -> !trace.isEmpty()).map(Traces::reason).toList();
+        if (!failures.isEmpty()) {
+            status.putAll(Map.of("state", "failed", "healthy", false, "problems", failures));
+        } else if (connector.state() == RunState.PAUSED || connector.state() == RunState.STOPPED) {
+            status.putAll(Map.of("state", "paused", "healthy", false, "problems", List.of("the copy's connector is paused or stopped; run millrace connector resume " + name)));
+        }
+        return status;
+    }
+
+    public Object start(String name, String operation) throws InterruptedException {
+        return details.signal(require(name), Map.of("type", operation));
+    }
+
+    /** @return warnings about what is left on the servers */
+    public Map<?, ?> delete(String name) throws InterruptedException {
+        Map<String, String> config = herder.config(require(name));
+        herder.delete(name);
+        // Deleting the connector has cleaned up, but only logs what failed.
+        return call("connectorCleanUp", config);
+    }
+
+    private String require(String name) {
+        if (herder.find(name).isEmpty() || !CopyDefaults.isCopy(herder.config(name))) {
+            throw new HttpError(404, "there is no copy " + name + "; millrace copy list shows the copies");
+        }
+        return name;
+    }
+
+    private static Map<String, String> config(String name, Map<String, String> settings) {
+        Map<String, String> config = new LinkedHashMap<>(settings);
+        config.put("name", name);
+        if (config.put("connector.class", CopyDefaults.CONNECTOR_CLASS) != null || config.containsValue(null)) {
+            throw new HttpError(400, "a copy has no setting connector.class, and no setting may be null");
+        }
+        return config;
+    }
+
+    private Map<?, ?> call(String method, Map<String, String> config) throws InterruptedException {
+        Node node = herder.node();
+        Catalog.Entry entry = node.catalog().find(Validation.CONNECTORS, CopyDefaults.CONNECTOR_CLASS, VersionRequirement.of(null))
+                .orElseThrow(() -> new HttpError(409, "copies need the plugin cdc; install it"));
+        try {
+            Map<String, String> resolved = node.settings().rules().defaults().applied(node.variables().resolve(config).values());
+            return (Map<?, ?>) OwnMethods.call(method, entry.provided(), node.settings().callLimit(), method, resolved).orElseThrow();
+        } catch (ConfigException e) {
+            throw new HttpError(400, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.millrace.connect.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.api.http.HttpAnswer;
+import io.millrace.api.http.HttpCall;
+import io.millrace.api.http.HttpError;
+import io.millrace.connect.herder.Copies;
+import io.millrace.connect.herder.Herder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** {@code /copies}: database copies. Verification and cutover run in the background; the copy's status has their result. */
+final class CopiesRest {
+
+    private static final String COPY = "/copies/*";
+
+    private final Copies copies;
+
+    CopiesRest(Herder herder) {
+        this.copies = new Copies(herder);
+    }
+
+    void serve(Routes routes) {
+        routes.on("GET", "/copies", (_, _) -> list());
+        routes.taking("POST", "/copies", (call, _) -> create(call));
+        routes.on("GET", COPY, (_, path) -> Json.answer(200, copies.status(path.getFirst())));
+        routes.on("DELETE", COPY, (_, path) -> Json.answer(200, copies.delete(path.getFirst())));
+        routes.on("POST", COPY + "/verify", (call, path) -> start(call, path.getFirst(), "verify"));
+        routes.on("POST", COPY + "/repair", (call, path) -> start(call, path.getFirst(), "repair"));
+        routes.on("POST", COPY + "/cutover", (call, path) -> start(call, path.getFirst(), "cutover"));
+    }
+
+    private HttpAnswer list() throws InterruptedException {
+        List<Object> all = new ArrayList<>();
+        for (String name : copies.names()) {
+            try {
+                all.add(copies.status(name));
+            } catch (HttpError e) {
+                all.add(Json.object("name", name, "state", "failed", "healthy", false, "problems", List.of(e.getMessage()), "tables", List.of()));
+            }
+        }
+        return Json.answer(200, all);
+    }
+
+    private HttpAnswer create(HttpCall call) throws IOException, InterruptedException {
+        JsonNode body = Json.body(call.body(), Set.of("name", "config", "check_only"));
+        JsonNode checkOnly = body.path("check_only");
+        if (!call.query().isEmpty() || !body.path("name").isTextual() || !body.path("config").isObject() || !(checkOnly.isMissingNode() || checkOnly.isBoolean())) {
+            throw new HttpError(400, "send no parameters, and a body of the form {\"name\": \"...\", \"config\": {\"source\": \"...\", \"target\": \"...\"}, \"check_only\": false}");
+        }
+        String name = body.get("name").asText();
+        Map<String, String> settings = Json.strings(body.get("config"));
+        return checkOnly.asBoolean() ? Json.answer(200, copies.check(name, settings)) : Json.answer(201, copies.create(name, settings));
+    }
+
+    private HttpAnswer start(HttpCall call, String name, String operation) throws IOException, InterruptedException {
+        if (!call.query().isEmpty()) {
+            throw new HttpError(400, operation + " takes no parameters: " + String.join(", ", call.query().keySet()));
+        }
+        if (Routes.hasBody(call)) {
+            Json.body(call.body(), Set.of());
+        }
+        return Json.answer(202, copies.start(name, operation));
+    }
+}
