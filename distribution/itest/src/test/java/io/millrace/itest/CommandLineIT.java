@@ -59,7 +59,7 @@ class CommandLineIT {
             ```
             """;
     /** What tests of their own run. */
-    private static final String ELSEWHERE = "start|stop|status|capture.*|cluster.*|secure|user.*|acl.*|demo|help|"
+    private static final String ELSEWHERE = "start|stop|status|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|"
             + "plugin (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin";
     private static final Pattern COMPLETED = Pattern.compile("(?m)^function _picocli_millrace_(\\w+)\\(");
 
