@@ -42,7 +42,9 @@ final class ExactReader extends BinlogFieldReader {
     private static boolean mayHaveMoved(Timestamp time) {
         Instant instant = time.toInstant();
         ZoneOffsetTransition last = ZoneId.systemDefault().getRules().previousTransition(instant.plusNanos(1));
-        return time.toLocalDateTime().getYear() == 1582 || last != null && last.isGap() && instant.isBefore(last.getInstant().plus(last.getDuration()));
+        // If the driver prints a year above 9999, Debezium falls back to reading the value as an instant.
+        int year = time.toLocalDateTime().getYear();
+        return year == 1582 || year > 9999 || last != null && last.isGap() && instant.isBefore(last.getInstant().plus(last.getDuration()));
     }
 
     // Only the superclass's readField calls the following.
