@@ -65,7 +65,7 @@ final class Raft {
         this.log = log;
         this.committed = Math.max(committed, log.snapshot().index());
         acknowledged.putAll(known);
-        if (ballot.isIncomplete() || log.end().isBefore(ballot.membership()) || rules.hasLost(acknowledgedBy(self), log)) {
+        if (ballot.isIncomplete() || log.end().isBefore(ballot.membership()) || rules.hasLost(acknowledgedBy(self), log.last())) {
             beginRepair();
         }
         // The process before this one may have answered a leader a moment ago.
@@ -262,7 +262,7 @@ final class Raft {
 
     private void answer(Member from, Message.VoteRequest request, long now) {
         boolean isTrial = request.election() == Election.TRIAL;
-        if (!isIncomplete() && rules.hasLost(request.receiverHad(), log)) {
+        if (!isIncomplete() && rules.hasLost(request.receiverHad(), log.last())) {
             keep(ballot.having(new Position(log.lastTerm(), request.receiverHad())));
             beginRepair();
         }
@@ -274,7 +274,7 @@ final class Raft {
             return;
         }
         boolean isUpToDate = rules.isUpToDate(request.last(), request.lastTerm(), log) && rules.knowsMembers(new Position(request.lastTerm(), request.last()), ballot)
-                && request.last() >= acknowledgedBy(from) && !(isIncomplete() && request.candidate() == Candidate.EARLIER_RELEASE);
+                && !rules.hasLost(acknowledgedBy(from), request.last()) && !(isIncomplete() && request.candidate() == Candidate.EARLIER_RELEASE);
         if (isTrial) {
             if (request.candidate() == Candidate.UNSURE && request.last() < log.last() && log.term(request.last()) == request.lastTerm()) {
                 send(from, new Message.Missing(term(), log.after(request.last(), log.last(), settings.pieceSize())));
@@ -325,7 +325,7 @@ final class Raft {
         campaigns = 0;
         role = new Following(leader, now, patience(now), null);
         Stretch stretch = append.stretch();
-        if (!isIncomplete() && append.receipt() != null && rules.hasLost(append.receipt().matched(), log)) {
+        if (!isIncomplete() && append.receipt() != null && rules.hasLost(append.receipt().matched(), log.last())) {
             // An older copy of the directory may have forgotten its vote in this term, and any change of members.
             keep(ballot.voting(term(), leader.id()).having(new Position(term(), append.receipt().matched())));
             beginRepair();

@@ -35,9 +35,9 @@ class Rules {
         return members.voters().size() == 1;
     }
 
-    /** @param acknowledged up to where another member knows that this one had its log */
-    boolean hasLost(long acknowledged, RaftLog log) {
-        return acknowledged > log.last();
+    /** @param acknowledged up to where a member is known to have had the log that now ends at {@code last} */
+    boolean hasLost(long acknowledged, long last) {
+        return acknowledged > last;
     }
 
     /** Whether a log that has accepted these entries has all that it can have lost. */

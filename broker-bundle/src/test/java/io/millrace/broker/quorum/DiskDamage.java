@@ -13,6 +13,8 @@ final class DiskDamage {
     private final Map<SimulatedMember, SimulatedDisk> backups = new HashMap<>();
     /** The disks that backups replaced, until the member has durably reacted to what its leader said. */
     private final Map<SimulatedMember, SimulatedDisk> replaced = new HashMap<>();
+    /** What the leader knew that the restored member had. */
+    private long acknowledged;
     private boolean isPlanned;
     private boolean isOver;
 
@@ -21,7 +23,7 @@ final class DiskDamage {
     }
 
     void start() {
-        isPlanned = cluster.random.nextBoolean();
+        isPlanned = cluster.random.nextBoolean() && cluster.defect != RaftDefect.LOSS_NOT_TOLD;
         if (isPlanned) {
             cluster.in(cluster.random.nextInt(2_000), this::strike);
         }
@@ -78,6 +80,7 @@ final class DiskDamage {
             return;
         }
         member.crash(false);
+        acknowledged = append.receipt().matched();
         replaced.put(member, member.disk.copy());
         member.disk.restore(backups.remove(member));
         cluster.trace(member, "is restored from a backup");
@@ -85,7 +88,10 @@ final class DiskDamage {
     }
 
     void wrote(SimulatedMember member) {
-        replaced.remove(member);
+        if (replaced.remove(member) != null && !member.disk.ballot().isIncomplete()
+                && member.disk.log(cluster.rules).last() < acknowledged) {
+            throw new RaftInvariants.Violation("%s is a full voter without entry %d, which it had", member, acknowledged);
+        }
     }
 
     /** The leader's word is forgotten before it was written down, so the backup counts as never restored. */

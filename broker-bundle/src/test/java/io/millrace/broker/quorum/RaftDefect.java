@@ -29,7 +29,7 @@ enum RaftDefect {
     CHANGES_OVERLAP,
     /** Who waits for its disk says nothing, so that others elect somebody else. */
     SILENT_WRITES,
-    /** A node that lost its disk comes back as the member that it was. */
+    /** A node that lost its disk comes back as the member that it was, and nobody notices. */
     LOSS_NOT_TOLD,
     /** A member cuts a damaged record off its log and goes on as a full voter. */
     CUT_NOT_MARKED,
@@ -74,8 +74,8 @@ enum RaftDefect {
             }
 
             @Override
-            boolean hasLost(long acknowledged, RaftLog log) {
-                return defect != LOSS_NOT_NOTICED && super.hasLost(acknowledged, log);
+            boolean hasLost(long acknowledged, long last) {
+                return defect != LOSS_NOT_NOTICED && defect != LOSS_NOT_TOLD && super.hasLost(acknowledged, last);
             }
 
             @Override
