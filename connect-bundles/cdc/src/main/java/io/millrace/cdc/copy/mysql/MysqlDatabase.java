@@ -116,6 +116,6 @@ public final class MysqlDatabase implements Database {
                 }
             }
         }
-        throw new SQLException("MariaDB and MySQL need a driver (LGPL); run: millrace plugin install mvn:org.mariadb.jdbc:mariadb-java-client:3.5.6");
+        throw new SQLException("MariaDB and MySQL need a driver (LGPL); run: millrace plugin install mvn:org.mariadb.jdbc:mariadb-java-client:3.5.11");
     }
 }
