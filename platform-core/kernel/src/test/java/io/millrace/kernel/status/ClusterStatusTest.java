@@ -86,7 +86,8 @@ class ClusterStatusTest {
         assertThat(status.findings()).extracting(finding -> finding.state() + " " + finding.detail()).containsExactly(
                 "DEGRADED node 2 (node2:9092) is gone since 2026-05-04T12:00:00Z; start it again with the data folder that it had, or, if it never comes"
                         + " back, have Kafka's 'kafka-cluster unregister --id 2' forget it",
-                "DEGRADED 3 of 5 partitions can be neither read nor written; start node 2, which has their records");
+                "DEGRADED 3 of 5 partitions can be neither read nor written; start node 2, which has their records. To go on with the running replicas,"
+                        + " and lose what they lack, run 'millrace cluster elect --unclean'");
         cluster.isLive(2, true);
         status.look();
         assertThat(told()).contains("\"live\":true,\"gone_since\":\"\"");
