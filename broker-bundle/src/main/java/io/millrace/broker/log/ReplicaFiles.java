@@ -120,7 +120,7 @@ final class ReplicaFiles implements ReplicaStorage {
             return failure;
         }
         corrupt(offset, failure);
-        return role.commitment().hasOtherInSyncReplica()
+        return role.commitment().hasOtherCompleteReplica()
                 ? new NotLeaderOrFollowerException(log.topicPartition() + ": this replica is damaged at offset " + offset
                         + ", and another one is about to lead", failure)
                 : failure;

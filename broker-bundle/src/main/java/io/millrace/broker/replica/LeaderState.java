@@ -77,8 +77,8 @@ public final class LeaderState {
         return assigned.hasEnoughInSync();
     }
 
-    boolean hasOtherInSyncReplica() {
-        return assigned.state().isr().size() > 1;
+    boolean hasOtherCompleteReplica() {
+        return assigned.state().presumedComplete().size() > 1;
     }
 
     /** The image has changed, in the same leader epoch. */

@@ -92,10 +92,10 @@ final class Leadership implements Commitment {
     }
 
     @Override
-    public boolean hasOtherInSyncReplica() {
+    public boolean hasOtherCompleteReplica() {
         lock.lock();
         try {
-            return state.hasOtherInSyncReplica();
+            return state.hasOtherCompleteReplica();
         } finally {
             lock.unlock();
         }

@@ -85,7 +85,7 @@ class KafkaKeysTest {
     @Test
     void onlyWhatKafkaCallsDynamicIsDynamic() {
         Set<String> kafka = KafkaFacts.read("dynamic-broker-configs.txt").stream().map(key -> key[0].split(" ")[0]).collect(Collectors.toSet());
-        kafka.add("log.write.caching");
+        kafka.addAll(Set.of("log.write.caching", "log.scrub.bytes.per.second"));
         assertThat(BrokerKeys.all().stream().map(ConfigKey::name).filter(BrokerKeys::isDynamic)
                 .map(name -> name.replace("listener.name.plaintext.", ""))).isNotEmpty().isSubsetOf(kafka);
     }

@@ -14,8 +14,8 @@ public interface Commitment {
      */
     boolean knowsEnd();
 
-    /** Whether another replica could take over as the leader now. */
-    default boolean hasOtherInSyncReplica() {
+    /** Whether another replica should have every committed record, so that it can take over as the leader. */
+    default boolean hasOtherCompleteReplica() {
         return false;
     }
 

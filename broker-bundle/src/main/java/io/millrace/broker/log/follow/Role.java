@@ -16,6 +16,11 @@ public final class Role {
         }
 
         @Override
+        public boolean hasOtherCompleteReplica() {
+            return true;
+        }
+
+        @Override
         public boolean knowsEnd() {
             return false;
         }
