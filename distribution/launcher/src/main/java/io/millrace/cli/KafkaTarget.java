@@ -160,7 +160,8 @@ final class KafkaTarget {
         Path file = started.get().etc().orElseGet(() -> Distribution.home().resolve("etc")).resolve(Secure.CLIENT_FILE);
         if (!Files.isReadable(file)) {
             // A Connect worker's file can put a login on REST alone.
-            if (localCluster() instanceof NodeCluster local && local.isExternal()) {
+            NodeCluster local = localCluster();
+            if (local != null && local.isExternal()) {
                 return Map.of();
             }
             throw new IOException("clients of the platform on " + node.target().data() + " log in; say how with --client-config, a properties file as 'millrace secure' makes it");
