@@ -132,7 +132,7 @@ class MainTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "statsu | there is no command statsu; is status meant?; see millrace --help", "sub | there is no command sub; is consume meant?",
-        "frobnicate | there are acl, capture, completion, connector, consume, demo,", "plugin instal x.jar | there is no command instal; is install meant?; see millrace plugin --help",
+        "frobnicate | there are acl, capture, cluster, completion, connector, consume, copy, demo,", "plugin instal x.jar | there is no command instal; is install meant?; see millrace plugin --help",
         "start --lisen=a:1 | there is no option --lisen=a:1; is --listen meant?", "status --dta x | is --data meant?"})
     void aMistypedWordIsToldWithTheNearestOne(String typed, String told) {
         assertThat(Main.run(typed.split(" "))).isEqualTo(2);
