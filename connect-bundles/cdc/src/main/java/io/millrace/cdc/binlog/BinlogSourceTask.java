@@ -249,7 +249,7 @@ public final class BinlogSourceTask extends SourceTask {
         }
         String id = UUID.randomUUID().toString();
         try (var _ = PluginScope.of(plugin.loader())) {
-            plugin.loader().loadClass(LogSignals.class.getName()).getMethod("send", SourceTask.class, String.class, String.class, String.class).invoke(null, task, id, type, data);
+            plugin.loader().loadClass(SignalsLoader.HOOKS + "LogSignals").getMethod("send", SourceTask.class, String.class, String.class, String.class).invoke(null, task, id, type, data);
         } catch (ReflectiveOperationException e) {
             throw new ConnectException("Debezium takes no signals for connector " + config.connector() + ": " + e, e);
         }

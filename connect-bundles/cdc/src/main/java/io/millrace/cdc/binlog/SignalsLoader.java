@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 final class SignalsLoader extends ClassLoader {
 
     private static final String SERVICES = "META-INF/services/";
-    private static final Set<String> ADDED = Stream.of(StreamSignals.class.getName(), SignalsLoader.class.getPackageName() + ".LogSignals",
+    private static final Set<String> ADDED = Stream.of(StreamSignals.class.getName(),
             StreamSignals.class.getPackageName() + ".EscapedTopicNames").collect(Collectors.toSet());
-    private static final String HOOKS = SignalsLoader.class.getPackageName() + ".hook.";
+    static final String HOOKS = SignalsLoader.class.getPackageName() + ".hook.";
 
     SignalsLoader(ClassLoader plugin) {
         super(plugin);

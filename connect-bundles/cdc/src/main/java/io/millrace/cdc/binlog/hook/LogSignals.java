@@ -1,4 +1,4 @@
-package io.millrace.cdc.binlog;
+package io.millrace.cdc.binlog.hook;
 
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.BinaryLogClient.AbstractLifecycleListener;
@@ -12,14 +12,14 @@ import io.debezium.pipeline.signal.actions.SignalAction;
 import io.debezium.pipeline.signal.actions.SignalActionProvider;
 import io.debezium.pipeline.spi.Partition;
 import io.debezium.spi.schema.DataCollectionId;
-import io.millrace.cdc.binlog.hook.LogFilter;
+import io.millrace.cdc.binlog.CaptureLink;
 import io.millrace.cdc.stream.StreamSignals;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * Has {@link StreamSignals} heeded by the thread that reads a server's log, between two of its events, in {@link LogFilter}. It lives in Debezium's plugin, by {@link SignalsLoader}. Debezium asks
+ * Has {@link StreamSignals} heeded by the thread that reads a server's log, between two of its events, in {@link LogFilter}. It lives in Debezium's plugin, by {@code SignalsLoader}. Debezium asks
  * it for actions once it knows how it reads the log, and before it does.
  */
 public final class LogSignals implements SignalActionProvider {
@@ -27,7 +27,7 @@ public final class LogSignals implements SignalActionProvider {
     /** Debezium before 3.4 does not tell how it reads the log. */
     private static final boolean IS_TOLD = Stream.of(ChangeEventSourceCoordinator.class.getMethods()).anyMatch(method -> method.getName().equals("getStreamingSource"));
 
-    /** On any thread. {@link BinlogSourceTask} finds it by its name. */
+    /** On any thread. {@code BinlogSourceTask} finds it by its name. */
     public static void send(SourceTask task, String id, String type, String data) {
         StreamSignals signals = StreamSignals.of((BaseSourceTask<?, ?>) task);
         if (!IS_TOLD) {
