@@ -15,7 +15,6 @@ import java.util.Set;
 /** {@code /copies}: database copies. Verification and cutover run in the background; the copy's status has their result. */
 final class CopiesRest {
 
-    private static final String COPY = "/copies/*";
 
     private final Copies copies;
 
@@ -26,11 +25,11 @@ final class CopiesRest {
     void serve(Routes routes) {
         routes.on("GET", "/copies", (_, _) -> list());
         routes.taking("POST", "/copies", (call, _) -> create(call));
-        routes.on("GET", COPY, (_, path) -> Json.answer(200, copies.status(path.getFirst())));
-        routes.on("DELETE", COPY, (_, path) -> Json.answer(200, copies.delete(path.getFirst())));
-        routes.on("POST", COPY + "/verify", (call, path) -> start(call, path.getFirst(), "verify"));
-        routes.on("POST", COPY + "/repair", (call, path) -> start(call, path.getFirst(), "repair"));
-        routes.on("POST", COPY + "/cutover", (call, path) -> start(call, path.getFirst(), "cutover"));
+        routes.on("GET", "/copies/*", (_, path) -> Json.answer(200, copies.status(path.getFirst())));
+        routes.on("DELETE", "/copies/*", (_, path) -> Json.answer(200, copies.delete(path.getFirst())));
+        routes.on("POST", "/copies/*/verify", (call, path) -> start(call, path.getFirst(), "verify"));
+        routes.on("POST", "/copies/*/repair", (call, path) -> start(call, path.getFirst(), "repair"));
+        routes.on("POST", "/copies/*/cutover", (call, path) -> start(call, path.getFirst(), "cutover"));
     }
 
     private HttpAnswer list() throws InterruptedException {
