@@ -67,6 +67,7 @@ class DemoIT {
     }
 
     @Test
+    @Tag(Suite.FAULTS)
     void aClusterReconcilesHoursAfterOneNodeRanInTheSameDirectory() throws Exception {
         reconciled("--seconds", "2", "--rate", "1000");
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("data/postgres"));
