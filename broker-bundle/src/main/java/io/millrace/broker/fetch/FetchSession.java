@@ -46,6 +46,7 @@ final class FetchSession {
     private final Queue<FetchedPartition> moved = new ConcurrentLinkedQueue<>();
     private int nextEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
     private ClusterImage seen;
+    private volatile boolean outdated;
     /** Whose session it is. */
     private String owner;
     private volatile long lastUsed;
@@ -162,10 +163,16 @@ final class FetchSession {
         size = partitions.size();
     }
 
+    /** A leadership has ended. This node does that a moment after the image has changed, so the image does not tell. */
+    void outdated() {
+        outdated = true;
+    }
+
     /** Looks up all partitions again if topics, or who may read them, changed since. */
     private void refresh(ClusterMetadata metadata, boolean ofAnyReplica, Call call) {
         ClusterImage now = metadata.image();
-        if (seen != now) {
+        if (seen != now || outdated) {
+            outdated = false;
             if (seen != null) {
                 for (FetchedPartition partition : partitions.values()) {
                     if (partition.find(metadata, byTopicId, ofAnyReplica, call)) {

@@ -11,6 +11,7 @@ import io.millrace.broker.request.Endpoint;
 import io.millrace.broker.request.LeaderHint;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -46,6 +47,8 @@ final class FetchedPartition implements Runnable {
     private TopicPartition partition;
     private PartitionLog log;
     private int leaderEpoch;
+    /** Whether the leadership under which the log was found goes on; a deleted log, or a read of any replica, needs none. */
+    private BooleanSupplier isStillLed = () -> true;
     private RuntimeException refused;
     private PartitionData found;
     private long limit;
@@ -96,10 +99,12 @@ final class FetchedPartition implements Runnable {
             call.check(AclOperation.READ, ResourceType.TOPIC, name);
             if (ofAnyReplica) {
                 log = metadata.replica(partition);
+                isStillLed = () -> true;
             } else {
                 LedPartition led = metadata.readable(partition);
                 log = led.log();
                 leaderEpoch = led.leaderEpoch();
+                isStillLed = () -> metadata.leader(partition).orElse(null) == led || metadata.partition(partition).isEmpty();
                 led.checkEpoch(asked.currentLeaderEpoch());
             }
         } catch (ApiException failed) {
@@ -122,6 +127,12 @@ final class FetchedPartition implements Runnable {
      */
     int read(int left, boolean first, boolean committed) {
         int bytes = look(left, first, committed);
+        // After the read: a former leader may have truncated its log, and the consumer would take its offset for out of range.
+        if (refused == null && !isStillLed.getAsBoolean()) {
+            found = failure(new NotLeaderOrFollowerException(partition + " has another leader or leader epoch by now"));
+            session.outdated();
+            bytes = 0;
+        }
         quietLooks = bytes == 0 ? quietLooks + 1 : 0;
         return bytes;
     }
