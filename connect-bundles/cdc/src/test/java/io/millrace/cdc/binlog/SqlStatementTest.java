@@ -3,13 +3,16 @@ package io.millrace.cdc.binlog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag(Suite.SEEDED)
 class SqlStatementTest {
 
     @ParameterizedTest

@@ -3,13 +3,16 @@ package io.millrace.cdc.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class TableTopicsTest {
 
     @Test

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cdc.copy.plan.CopyText;
 import io.millrace.testing.Seed;
+import io.millrace.testing.Suite;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag(Suite.SEEDED)
 class RowComparisonTest {
 
     @Test
