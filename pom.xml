@@ -20,7 +20,6 @@
     <module>broker-bundle</module>
     <module>connect-bundles</module>
     <module>streams-bundle</module>
-    <module>streams-bundle/hosted</module>
     <module>distribution</module>
   </modules>
 
@@ -28,7 +27,7 @@
     <skipTests>false</skipTests>
     <!-- For who runs one integration test: -DskipUnitTests -Dit.test=NAME. -->
     <skipUnitTests>${skipTests}</skipUnitTests>
-    <!-- The modules before the one that has it; distribution/itest refuses a name that it does not have. -->
+    <!-- The modules before the one that has it; distribution/tests/itest refuses a name that it does not have. -->
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <test.jvm>-XX:-UsePerfData</test.jvm>
     <!-- The gate: whatever is in no named suite. -->
@@ -91,6 +90,8 @@
       <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>millrace-kernel</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>millrace-console</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>millrace-broker-storage</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>millrace-broker-quorum</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>millrace-broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>millrace-remote</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>millrace-connect</artifactId><version>${project.version}</version></dependency>
@@ -147,6 +148,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.15.0</version>
           <configuration>
@@ -371,7 +373,7 @@
         <pluginManagement>
           <plugins>
             <plugin>
-              <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId><version>3.6.1</version>
+              <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
               <executions>
                 <execution>
                   <id>benchmarks</id><goals><goal>add-test-source</goal></goals>

@@ -3,29 +3,49 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.millrace</groupId><artifactId>millrace</artifactId><version>0.1.0-SNAPSHOT</version></parent>
-  <artifactId>millrace-broker</artifactId>
-  <name>Millrace broker</name>
+  <artifactId>millrace-broker-bundle</artifactId>
+  <packaging>pom</packaging>
+  <name>Millrace broker modules</name>
+  <!-- Three modules, one bundle: server packs the classes of the other two. -->
+  <modules>
+    <module>storage</module>
+    <module>quorum</module>
+    <module>server</module>
+  </modules>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.wire.version}</version></dependency>
-    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <!-- Looks at tokens of identity providers for kafka-clients, which has it as optional. -->
-    <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>${jose4j.version}</version></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>
-    </plugins>
-  </build>
   <profiles>
-    <!-- ./mvnw -q -Pbenchmarks -pl broker-bundle -am test-compile exec:exec@benchmarks -Dbench=Validation -->
+    <!-- Shared as sources rather than as a test jar, which the quick build would have to compile. -->
+    <profile>
+      <id>test-fixtures</id>
+      <activation>
+        <file><exists>${basedir}/src/test/java</exists></file>
+        <property><name>!quick</name></property>
+      </activation>
+      <build>
+        <testResources>
+          <testResource><directory>src/test/resources</directory></testResource>
+          <testResource><directory>../src/test-fixtures/resources</directory></testResource>
+        </testResources>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-fixtures</id><goals><goal>add-test-source</goal></goals>
+                <configuration><sources><source>${project.parent.basedir}/src/test-fixtures/java</source></sources></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- ./mvnw -q -Pbenchmarks -pl broker-bundle/storage -am test-compile exec:exec@benchmarks -Dbench=Validation -->
     <profile>
       <id>benchmarks</id>
       <dependencies>
@@ -47,10 +67,6 @@
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-            <executions><execution><id>benchmarks</id><configuration><skip>false</skip></configuration></execution></executions>
           </plugin>
         </plugins>
       </build>

@@ -7,16 +7,16 @@
   <packaging>pom</packaging>
   <name>Millrace distribution</name>
   <modules>
-    <module>launcher</module>
-    <module>maven</module>
-    <module>capture</module>
-    <module>postgres</module>
-    <module>order-stats</module>
-    <module>demo</module>
+    <module>command/launcher</module>
+    <module>command/maven</module>
+    <module>command/capture</module>
+    <module>demo/postgres</module>
+    <module>demo/order-stats</module>
+    <module>demo/runner</module>
     <module>testkit</module>
     <module>assembly</module>
-    <module>kafka-peer</module>
-    <module>structure</module>
-    <module>itest</module>
+    <module>tests/kafka-peer</module>
+    <module>tests/structure</module>
+    <module>tests/itest</module>
   </modules>
 </project>

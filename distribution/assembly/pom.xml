@@ -73,7 +73,7 @@
             <goals><goal>copy-resources</goal></goals>
             <configuration>
               <outputDirectory>${folder}/lib/maven</outputDirectory>
-              <resources><resource><directory>${project.basedir}/../maven/target/lib</directory></resource></resources>
+              <resources><resource><directory>${project.basedir}/../command/maven/target/lib</directory></resource></resources>
             </configuration>
           </execution>
           <execution>
@@ -82,7 +82,7 @@
             <goals><goal>copy-resources</goal></goals>
             <configuration>
               <outputDirectory>${folder}/lib/capture</outputDirectory>
-              <resources><resource><directory>${project.basedir}/../capture/target/lib</directory></resource></resources>
+              <resources><resource><directory>${project.basedir}/../command/capture/target/lib</directory></resource></resources>
             </configuration>
           </execution>
           <execution>
@@ -115,7 +115,7 @@
             <goals><goal>copy-resources</goal></goals>
             <configuration>
               <outputDirectory>${folder}/demo/etc</outputDirectory>
-              <resources><resource><directory>${project.basedir}/../demo/src/main/etc</directory></resource></resources>
+              <resources><resource><directory>${project.basedir}/../demo/runner/src/main/etc</directory></resource></resources>
             </configuration>
           </execution>
         </executions>

@@ -5,7 +5,7 @@
   <parent><groupId>io.millrace</groupId><artifactId>millrace-platform-core</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>millrace-test-support</artifactId>
   <name>Millrace test support: seeds, suites, skips</name>
-  <!-- Every module with tests depends on this one (profile "tests" of the root), so its own tests are in distribution/structure. -->
+  <!-- Every module with tests depends on this one (profile "tests" of the root), so its own tests are in distribution/tests/structure. -->
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>

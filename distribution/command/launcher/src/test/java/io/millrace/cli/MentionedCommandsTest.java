@@ -1,0 +1,97 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** Commands that sentences name, of the pages and of the product's own messages, are there and have those options. Blocks of code are typed by {@code PagesIT}. */
+class MentionedCommandsTest {
+
+    private static final Path PROJECT = Path.of("..", "..", "..");
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```.*?^```$");
+    private static final Pattern CODE = Pattern.compile("`([^`]+)`");
+    private static final Pattern COMMAND = Pattern.compile("(?:^|[\\s(/])millrace ([a-z][^)]*)");
+    /** In a message; what is put together there stands for a word. */
+    private static final Pattern ADVISED = Pattern.compile("'(millrace [^'\\n]*)'");
+    /** Of Kafka's tools, which the pages name, too, and of the demo, which reads its own. */
+    private static final Set<String> FOREIGN = Set.of("--entity-type", "--expire", "--throttle", "--verify", "--swap", "--postgres", "--nodes");
+
+    private static Stream<String> read(String folder, Predicate<String> file) throws IOException {
+        try (Stream<Path> files = Files.walk(PROJECT.resolve(folder), folder.equals(".") ? 1 : Integer.MAX_VALUE)) {
+            return files.filter(path -> file.test(path.toString())).map(path -> {
+                try {
+                    return Files.readString(path);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }).toList().stream();
+        }
+    }
+
+    /** What stands between backticks, a line's end in it being a space. */
+    private static List<String> code() throws IOException {
+        return Stream.concat(read(".", name -> name.endsWith(".md")), read("docs", name -> name.endsWith(".md"))).map(page -> BLOCK.matcher(page).replaceAll(""))
+                .flatMap(page -> CODE.matcher(page).results()).map(found -> found.group(1).replaceAll("\\s+", " ")).toList();
+    }
+
+    /** @return what the command line has against it, apart from what a sentence leaves out; empty if it is fine */
+    private static String fault(String words) {
+        CommandLine line = new CommandLine(new Main());
+        collectErrors(line);
+        return Stream.iterate(line.parseArgs(words.split(" ")), Objects::nonNull, ParseResult::subcommand).map(ParseResult::errors).flatMap(List::stream).filter(error -> !(error instanceof MissingParameterException)).map(Exception::getMessage)
+                .collect(Collectors.joining(", "));
+    }
+
+    private static void collectErrors(CommandLine command) {
+        command.getCommandSpec().parser().collectErrors(true);
+        command.getSubcommands().values().forEach(MentionedCommandsTest::collectErrors);
+    }
+
+    private static List<String> faults(Stream<String> commands) {
+        List<String> found = commands.flatMap(code -> COMMAND.matcher(code).results()).map(command -> command.group(1)).distinct().toList();
+        assertThat(found).hasSizeGreaterThan(10);
+        return found.stream().filter(words -> !fault(words).isEmpty()).map(words -> "millrace " + words + ": " + fault(words)).toList();
+    }
+
+    @Test
+    void pagesNameCommandsThatThereAre() throws IOException {
+        assertThat(faults(code().stream())).isEmpty();
+        assertThat(fault("topic lst")).as("one that there is not").isNotEmpty();
+        assertThat(fault("topic list --jsn")).as("an option that there is not").isNotEmpty();
+        assertThat(fault("job delete")).as("without the name that it needs").isEmpty();
+    }
+
+    @Test
+    void messagesNameCommandsThatThereAre() throws IOException {
+        assertThat(faults(read("", name -> name.contains("/src/main/java/") && name.endsWith(".java")).flatMap(source -> ADVISED.matcher(source).results())
+                .map(advised -> advised.group(1).replaceAll("\" \\+ [^\"]*(\" \\+ |\"|$)|%(1\\$)?s", "NAME")))).isEmpty();
+    }
+
+    @Test
+    void pagesNameOptionsThatThereAre() throws IOException {
+        Set<String> options = new TreeSet<>(FOREIGN);
+        collect(new CommandLine(new Main()), options);
+        assertThat(code().stream().filter(code -> code.startsWith("--")).map(code -> code.split("[ =]")[0])).hasSizeGreaterThan(20).isSubsetOf(options);
+    }
+
+    private static void collect(CommandLine command, Set<String> options) {
+        command.getCommandSpec().options().stream().map(OptionSpec::names).flatMap(Stream::of).forEach(options::add);
+        command.getSubcommands().values().forEach(each -> collect(each, options));
+    }
+}

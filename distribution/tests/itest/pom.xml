@@ -1,0 +1,133 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.millrace</groupId><artifactId>millrace-distribution</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>millrace-itest</artifactId>
+  <name>Millrace integration tests: the forked distribution, stock clients, a real PostgreSQL</name>
+  <properties>
+    <apicurio.version>2.6.13.Final</apicurio.version>
+    <millrace.home>${project.basedir}/../../assembly/target/millrace</millrace.home>
+  </properties>
+  <dependencies>
+    <!-- Only so that the distribution is assembled first. -->
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-assembly</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-postgres</artifactId><scope>test</scope></dependency>
+    <!-- Its log store, without the process around it. -->
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-broker</artifactId><scope>test</scope></dependency>
+    <!-- Only so that its libraries are there: they run in a process of their own. -->
+    <dependency>
+      <groupId>io.millrace</groupId><artifactId>millrace-kafka-peer</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.wire.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>millrace-plugin-testkit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <!-- What the tests' own plugins are compiled against. -->
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.api.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.api.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version><scope>test</scope></dependency>
+    <!-- With these the tests ask MariaDB and MySQL; nothing that is shipped has them. -->
+    <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>3.5.11</version><scope>test</scope></dependency>
+    <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>9.1.0</version><scope>test</scope></dependency>
+    <dependency><groupId>org.testcontainers</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Unmodified Kafka Connect plugins to install, as their makers publish them. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>plugins</id>
+            <phase>process-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${kafka.api.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-mirror</artifactId><version>${kafka.api.version}</version>
+                  <outputDirectory>${project.build.directory}/plugins/connect-mirror</outputDirectory></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-mirror-client</artifactId><version>${kafka.api.version}</version>
+                  <outputDirectory>${project.build.directory}/plugins/connect-mirror</outputDirectory></artifactItem>
+                <artifactItem><groupId>com.github.jcustenborder.kafka.connect</groupId><artifactId>kafka-connect-transform-common</artifactId>
+                  <version>0.1.0.14</version>
+                  <outputDirectory>${project.build.directory}/plugins/kafka-connect-transform-common</outputDirectory></artifactItem>
+                <artifactItem><groupId>com.github.jcustenborder.kafka.connect</groupId><artifactId>connect-utils</artifactId><version>0.3.148</version>
+                  <outputDirectory>${project.build.directory}/plugins/kafka-connect-transform-common</outputDirectory></artifactItem>
+                <artifactItem><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.7.2-jre</version>
+                  <outputDirectory>${project.build.directory}/plugins/kafka-connect-transform-common</outputDirectory></artifactItem>
+                <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>${debezium.version}</version>
+                  <classifier>plugin</classifier><type>tar.gz</type></artifactItem>
+                <artifactItem><groupId>io.debezium</groupId><artifactId>debezium-connector-mysql</artifactId><version>${debezium.version}</version>
+                  <classifier>plugin</classifier><type>tar.gz</type></artifactItem>
+                <artifactItem><groupId>org.mongodb.kafka</groupId><artifactId>mongo-kafka-connect</artifactId><version>2.0.1</version>
+                  <classifier>all</classifier></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-test-plugins</artifactId><version>${kafka.api.version}</version></artifactItem>
+                <!-- An Avro converter, with what it needs for Avro; it has the jars in a folder as people have them for their workers. -->
+                <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-registry-utils-converter</artifactId><version>${apicurio.version}</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-registry-serdes-avro-serde</artifactId><version>${apicurio.version}</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-registry-serde-common</artifactId><version>${apicurio.version}</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-registry-schema-resolver</artifactId><version>${apicurio.version}</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-registry-client</artifactId><version>${apicurio.version}</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-registry-common</artifactId><version>${apicurio.version}</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-common-rest-client-jdk</artifactId><version>0.1.18.Final</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-common-rest-client-common</artifactId><version>0.1.18.Final</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.0</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>javax.ws.rs</groupId><artifactId>javax.ws.rs-api</artifactId><version>2.1.1</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.17.2</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.17.2</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.17.2</version>
+                  <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/plugins</outputDirectory>
+              <stripVersion>true</stripVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Clients of years ago, which forked processes use. -->
+            <id>clients</id>
+            <phase>process-test-resources</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>3.9.1</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>2.5.1</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/clients</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <failIfNoSpecifiedTests>true</failIfNoSpecifiedTests>
+          <environmentVariables><MILLRACE_OPTS>${test.jvm}</MILLRACE_OPTS></environmentVariables>
+          <systemPropertyVariables>
+            <millrace.home>${millrace.home}</millrace.home>
+            <kafka.peer.libs>${project.basedir}/../kafka-peer/target/libs</kafka.peer.libs>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,146 @@
+package io.millrace.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testing.Suite;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every command does what its page says; {@link PagesIT} has the other pages. */
+@Timeout(600)
+@Order(3)
+@Tag(Suite.COMPAT)
+class CommandLineIT {
+
+    private static final Path PROJECT = Path.of("..", "..", "..");
+    private static final Duration LIMIT = Duration.ofSeconds(120);
+    /** Those that the page leaves to {@code --help}; after its examples. */
+    private static final String OTHERS = """
+            ```
+            $ millrace topic delete orders
+            deleted orders
+            $ millrace connector types
+            ...org.apache.kafka.connect.file.FileStreamSourceConnector  source...
+            $ millrace connector create more connector.class=FileStreamSource file=notes.txt topic=more
+            created more
+            $ millrace connector pause more
+            pausing more
+            $ millrace connector restart more --json
+            {"name":"more","restarting":true}
+            $ millrace connector status more
+            more: ...
+            $ millrace job create words WordCount
+            created words...
+            $ millrace job restart words
+            restarting words
+            $ millrace job list
+            NAME ...words ...
+            $ millrace plugin list --json
+            [ {...connect-file...} ]
+            $ millrace plugin events
+            ...connect-file 4.3.1: done...
+            $ . <(millrace completion bash); complete -p millrace
+            complete -o default -F _complete_millrace millrace
+            $ millrace version
+            Millrace ...
+            ```
+            """;
+    /** What tests of their own run. */
+    private static final String ELSEWHERE = "start|stop|status|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|"
+            + "plugin (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin";
+    private static final Pattern COMPLETED = Pattern.compile("(?m)^function _picocli_millrace_(\\w+)\\(");
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void installCommand() throws IOException {
+        Path command = Files.writeString(folder.resolve("millrace"), """
+                #!/bin/sh
+                exec '%s/bin/millrace' "$@"
+                """.formatted(Millrace.home()));
+        assertThat(command.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void everyExampleOfTheCommandsPageDoesWhatThePageShows() throws Exception {
+        Files.writeString(folder.resolve("client.properties"), "security.protocol=PLAINTEXT\n");
+        packWordCount();
+        try (Millrace millrace = Millrace.start(folder.resolve("data")); UserRepository repository = UserRepository.start(folder)) {
+            repository.publish("org.apache.kafka", "connect-file", "4.3.1", Path.of("target", "plugins", "connect-file.jar"));
+            Map<String, String> environment = Map.of("localhost:9092", millrace.bootstrap());
+            List<PageExample> examples = new ArrayList<>(PageExample.of(Files.readString(PROJECT.resolve("docs/command-line.md"))));
+            examples.addAll(PageExample.of(OTHERS));
+            run(examples, repository.environment(), environment);
+            assertThat(commands()).isNotEmpty().allSatisfy(command -> assertThat(examples).extracting(PageExample::command)
+                    .anyMatch(example -> example.contains("millrace " + command + " ") || example.endsWith("millrace " + command)));
+        }
+    }
+
+    /** Each, as the completion for shells has them. */
+    private List<String> commands() throws IOException, InterruptedException {
+        return COMPLETED.matcher(Millrace.command(LIMIT, "completion", "bash").output()).results().map(found -> found.group(1).replace('_', ' '))
+                .filter(command -> !command.matches(ELSEWHERE)).toList();
+    }
+
+    /** @param places what stands on the page, to what it is here */
+    private void run(List<PageExample> examples, Map<String, String> environment, Map<String, String> places) throws Exception {
+        assertThat(examples).isNotEmpty();
+        for (PageExample example : examples) {
+            String command = example.command();
+            for (Map.Entry<String, String> place : places.entrySet()) {
+                command = command.replace(place.getKey(), place.getValue());
+            }
+            Path output = folder.resolve("output");
+            Path errors = folder.resolve("errors");
+            ProcessBuilder builder = new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", command).directory(folder.toFile())
+                    .redirectOutput(output.toFile()).redirectError(errors.toFile());
+            builder.environment().putAll(environment());
+            builder.environment().putAll(environment);
+            Process process = builder.start();
+            process.getOutputStream().close();
+            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as("%s ends", command).isTrue();
+            boolean done = process.exitValue() == 0;
+            String printed = Files.readString(done ? output : errors, StandardCharsets.UTF_8);
+            if (example.printed() == null || example.printed().equals("...")) {
+                assertThat(done).as("%s: %s", command, printed).isTrue();
+            } else {
+                assertThat(example.prints(printed)).as("%s%nprints%n%s%nand not%n%s", command, printed, example.printed()).isTrue();
+            }
+        }
+    }
+
+    private Map<String, String> environment() {
+        return Map.of("PATH", folder + ":" + System.getenv("PATH"), "XDG_STATE_HOME", folder.resolve("state").toString(), "MILLRACE_URL", "", "MILLRACE_DATA", "");
+    }
+
+    /** The job that the page on stream jobs begins with. */
+    private void packWordCount() throws IOException {
+        String page = Files.readString(PROJECT.resolve("docs/streams.md"));
+        String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(page).results().map(block -> block.group(1)).findFirst().orElseThrow();
+        Files.writeString(folder.resolve("WordCount.java"), source);
+        tool("javac", "-d", "classes", "-cp", System.getProperty("java.class.path"), "WordCount.java");
+        tool("jar", "--create", "--file", "wordcount-1.0.0.jar", "-C", "classes", ".");
+    }
+
+    private void tool(String name, String... arguments) {
+        String[] here = Stream.of(arguments).map(word -> word.matches("classes|.*\\.java|wordcount.*") ? folder.resolve(word).toString() : word).toArray(String[]::new);
+        assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, here)).isZero();
+    }
+}

@@ -1,0 +1,45 @@
+package io.millrace.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The distribution of an earlier commit, built once from the repository's history. */
+final class EarlierRelease {
+
+    /** Names a built distribution to take instead, for sources without their history. */
+    private static final String PROPERTY = "millrace.earlier.home";
+    private static final Path PROJECT = Path.of("..", "..", "..").toAbsolutePath().normalize();
+
+    private EarlierRelease() {}
+
+    static Path of(String commit) throws IOException, InterruptedException {
+        if (System.getProperty(PROPERTY) != null) {
+            return Path.of(System.getProperty(PROPERTY)).toAbsolutePath();
+        }
+        Path sources = Path.of("target", "release-" + commit).toAbsolutePath();
+        Path built = sources.resolve("built");
+        if (Files.notExists(built)) {
+            String archive = Files.createDirectories(sources).resolve("sources.tar").toString();
+            // The suite may run as root in another user's clone.
+            run("git", "-c", "safe.directory=" + PROJECT, "-C", PROJECT.toString(), "archive", "--output", archive, commit);
+            run("tar", "-xf", archive, "-C", sources.toString());
+            run("sh", "-c", "cd \"$0\" && ./mvnw -q -B -Dquick -DskipLint -pl distribution/assembly -am package", sources.toString());
+            Files.createFile(built);
+        }
+        return sources.resolve("distribution/assembly/target/millrace");
+    }
+
+    private static void run(String... command) throws IOException, InterruptedException {
+        Result result = Result.of(Duration.ofMinutes(20), List.of(command), Map.of());
+        assertThat(result.exitCode())
+                .as("%s: %s%nThis needs the repository's whole history (git fetch --unshallow), or -D%s=DIR",
+                        String.join(" ", command), result, PROPERTY)
+                .isZero();
+    }
+}

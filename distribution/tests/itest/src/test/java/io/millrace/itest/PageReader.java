@@ -1,0 +1,198 @@
+package io.millrace.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Somebody who types what pages show: in their order, in one shell for each page. The programs of this machine are there, {@code millrace}, and Kafka's tools. Nodes get ports
+ * of their own in the place of the usual ones; {@link #close} ends those that were started.
+ */
+final class PageReader implements AutoCloseable {
+
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Pattern STARTED = Pattern.compile("as process (\\d+);");
+    /** The first command that fails ends its block, and not the page: whoever mends it wants to see all that is wrong. */
+    private static final String PREPARED = """
+            set -E -o pipefail
+            trap '[ -z "$FUNCNAME" ] || return 1' ERR
+            curl() { command curl --fail-with-body -sS "$@"; }
+            """;
+    private static final String COMMANDS = "reader-commands.sh";
+
+    private final Path home;
+    private final Map<String, String> environment = new HashMap<>();
+    private final Map<String, String> places = new HashMap<>();
+    private final List<String> faults = new ArrayList<>();
+    private int pages;
+
+    /** @param home where this reader's own settings are, and the record of the nodes that he started */
+    PageReader(Path home) throws IOException {
+        this.home = home;
+        Path commands = Files.createDirectories(home.resolve("commands"));
+        String kafka = Integer.toString(Millrace.freePort());
+        String http = Integer.toString(Millrace.freePort());
+        places.put("localhost:9092", "localhost:" + kafka);
+        places.put("127.0.0.1:9092", "127.0.0.1:" + kafka);
+        places.put("localhost:8083", "localhost:" + http);
+        Path java = Path.of(System.getProperty("java.home"), "bin");
+        environment.putAll(Map.of("PATH", commands + ":" + java + ":" + System.getenv("PATH"), "XDG_STATE_HOME", home.resolve("state").toString(), "MILLRACE_URL", "", "MILLRACE_DATA", "",
+                "KAFKA_PORT", kafka, "HTTP_PORT", http, "MILLRACE_HOME", Millrace.home().toString(), "READER", home.toString(),
+                "JAVA", java.resolve("java").toString()));
+        environment.put("KAFKA_LIBS", Path.of(System.getProperty("kafka.peer.libs")).toAbsolutePath().normalize().toString());
+        Path script = commands.resolve(COMMANDS);
+        try (var text = PageReader.class.getResourceAsStream(COMMANDS)) {
+            Files.copy(text, script);
+        }
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        for (String name : List.of("millrace", "kafka-acls", "kafka-configs", "kafka-console-producer", "kafka-delegation-tokens", "kafka-leader-election", "kafka-log-dirs",
+                "kafka-metadata-quorum", "kafka-reassign-partitions", "kafka-topics", "kafka-transactions")) {
+            Files.createSymbolicLink(commands.resolve(name), script);
+            Files.createSymbolicLink(commands.resolve(name + ".sh"), script);
+        }
+    }
+
+    /** What a page calls otherwise, such as somebody's server. */
+    PageReader where(String onThePage, String here) {
+        places.put(onThePage, here);
+        return this;
+    }
+
+    /** More of an environment. */
+    PageReader with(Map<String, String> variables) {
+        environment.putAll(variables);
+        return this;
+    }
+
+    /** Where Kafka clients reach the node that he started. */
+    String bootstrap() {
+        return places.get("localhost:9092");
+    }
+
+    private String here(String text) {
+        // The longest first: one may begin like another.
+        String moved = text;
+        for (String place : places.keySet().stream().sorted(Comparator.comparingInt(String::length).reversed()).toList()) {
+            moved = moved.replace(place, places.get(place));
+        }
+        return moved;
+    }
+
+    /**
+     * Types all that a page shows.
+     *
+     * @param folder    where
+     * @param otherwise what is done in the place of a block, or before it where it ends with a plus, by how the block begins; nothing if it is left out
+     */
+    void read(String page, Path folder, Map<String, String> otherwise) throws IOException, InterruptedException {
+        Path notes = Files.createDirectories(home.resolve("notes-" + pages++));
+        Files.createDirectories(folder);
+        if (Files.notExists(folder.resolve("millrace"))) {
+            Files.createSymbolicLink(folder.resolve("millrace"), home.resolve("commands/millrace"));
+        }
+        StringBuilder script = new StringBuilder(PREPARED);
+        List<Typed> typed = new ArrayList<>();
+        Set<String> met = new HashSet<>();
+        for (PageBlock block : PageBlock.of(Files.readString(Path.of("..", "..", "..").resolve(page)))) {
+            String text = here(block.text());
+            String begin = otherwise.keySet().stream().filter(block.text()::startsWith).max(Comparator.comparingInt(String::length)).orElse(null);
+            String instead = begin == null ? null : otherwise.get(begin);
+            met.add(begin);
+            if (!block.file().isEmpty()) {
+                Files.writeString(folder.resolve(block.file()), text);
+            }
+            if (instead != null) {
+                Path file = Files.writeString(notes.resolve("block-" + block.line()), text);
+                add(typed, script, notes, page, block, new PageExample("BLOCK='" + file + "'\n" + here(instead.replaceFirst("\\+$", "")), null));
+            }
+            if (instead == null || instead.endsWith("+")) {
+                assertThat(block.isCommands() || !block.file().isEmpty()).as("%s:%d: a block of %s has a file's name before it, or something that takes it", page, block.line(),
+                        block.language()).isTrue();
+                if (block.isCommands()) {
+                    for (PageExample example : PageExample.of(new PageBlock(block.line(), "", text, ""))) {
+                        add(typed, script, notes, page, block, example);
+                    }
+                }
+            }
+        }
+        assertThat(met).as("blocks of %s", page).containsAll(otherwise.keySet());
+        Path file = Files.writeString(notes.resolve("script"), script);
+        ProcessBuilder shell = new ProcessBuilder("bash", file.toString()).directory(folder.toFile()).redirectErrorStream(true)
+                .redirectOutput(notes.resolve("shell").toFile());
+        shell.environment().putAll(environment);
+        Process process = shell.start();
+        process.getOutputStream().close();
+        boolean ended = process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        process.destroyForcibly();
+        for (Typed one : typed) {
+            one.fault(ended).ifPresent(faults::add);
+        }
+    }
+
+    /** All at once, since whoever mends them would else wait for one after the other. */
+    void assertThatAllWasAsShown() {
+        assertThat(faults).as("examples that do not what their pages say").isEmpty();
+    }
+
+    private static void add(List<Typed> typed, StringBuilder script, Path notes, String page, PageBlock block, PageExample example) {
+        Typed one = new Typed(page + ":" + block.line(), example, notes.resolve(Integer.toString(typed.size())));
+        typed.add(one);
+        script.append("example() {\n").append(example.command()).append("\n}\nexample > ").append(one.output()).append(" 2> ").append(one.errors())
+                .append(" < /dev/null\necho $? > ").append(one.code()).append("\nLAST=").append(one.output()).append('\n');
+    }
+
+    /** One example and what came of it. */
+    private record Typed(String place, PageExample example, Path notes) {
+
+        Path output() {
+            return notes.resolveSibling(notes.getFileName() + ".out");
+        }
+
+        Path errors() {
+            return notes.resolveSibling(notes.getFileName() + ".err");
+        }
+
+        Path code() {
+            return notes.resolveSibling(notes.getFileName() + ".code");
+        }
+
+        Optional<String> fault(boolean ended) throws IOException {
+            String printed = Files.exists(output()) ? Files.readString(output()) : "";
+            String errors = Files.exists(errors()) ? Files.readString(errors()) : "";
+            String code = Files.exists(code()) ? Files.readString(code()).strip() : "";
+            // What a page shows may be a refusal.
+            boolean isAsShown = example.printed() == null ? code.equals("0") : !code.isEmpty() && example.prints(code.equals("0") ? printed : errors);
+            return isAsShown ? Optional.empty() : Optional.of("%n%s: %s%n%s%n%s%n%s".formatted(place, example.command(),
+                    code.isEmpty() ? ended ? "was not reached" : "does not end" : "ends with " + code + " and prints", printed, errors));
+        }
+    }
+
+    /** Returns when the nodes are gone, since their folders are deleted next. */
+    @Override
+    public void close() throws IOException {
+        List<ProcessHandle> nodes = new ArrayList<>();
+        try (var notes = Files.walk(home)) {
+            for (Path output : notes.filter(file -> file.toString().endsWith(".out")).toList()) {
+                for (MatchResult started : STARTED.matcher(Files.readString(output)).results().toList()) {
+                    ProcessHandle.of(Long.parseLong(started.group(1))).ifPresent(nodes::add);
+                }
+            }
+        }
+        nodes.forEach(ProcessHandle::destroyForcibly);
+        nodes.forEach(node -> node.onExit().join());
+    }
+}

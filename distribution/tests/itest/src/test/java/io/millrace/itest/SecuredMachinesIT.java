@@ -1,0 +1,80 @@
+package io.millrace.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testing.Suite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A closed cluster on several machines, made by what docs/security.md has people type on each of them. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag(Suite.COMPAT)
+class SecuredMachinesIT {
+
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+    /** Settings are in the working folder, as in an unpacked archive, and a folder beside it is the other machine. */
+    private static final String TYPED = """
+            set -e
+            scp() { cp -r "$2" "../b/${3#b.example.org:}"; }
+            millrace() {
+                case "$*" in
+                    *--etc*) ;;
+                    secure* | start*) set -- "$@" --etc etc ;;
+                esac
+                '%s/bin/millrace' "$@"
+            }
+            %s
+            """;
+
+    @TempDir
+    private Path folder;
+
+    private String type(HostNetwork.Host host, String machine, String commands) throws IOException, InterruptedException {
+        List<String> line = new ArrayList<>(host.command());
+        Path here = Files.createDirectories(folder.resolve(machine));
+        line.addAll(List.of("bash", "-c", "cd '" + here + "'\n" + TYPED.formatted(Millrace.home(), commands)));
+        Result result = Result.of(LIMIT, line, Map.of("MILLRACE_OPTS", "-Djdk.net.hosts.file=" + folder.resolve("hosts"), "XDG_STATE_HOME", here.resolve("state").toString(),
+                "MILLRACE_URL", "", "MILLRACE_DATA", ""));
+        assertThat(result.exitCode()).as("%s%n%s", commands, result.output()).isZero();
+        return result.output();
+    }
+
+    @Test
+    void aSecondMachineJoinsWithTheFolderThatWasMadeForIt() throws Exception {
+        List<String> blocks = PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "security.md"))).stream().map(PageBlock::text).toList();
+        String[] joining = blocks.stream().filter(block -> block.startsWith("millrace secure --node a")).findFirst().orElseThrow().split("\n\n");
+        assertThat(joining).as("what is typed on a, and then on b").hasSize(2);
+        String renewing = blocks.stream().filter(block -> block.startsWith("millrace secure --node b")).findFirst().orElseThrow();
+        Files.createDirectories(folder.resolve("b"));
+        try (HostNetwork network = HostNetwork.create(2, "a closed cluster on several machines")) {
+            Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n%s a.example.org\n%s b.example.org\n".formatted(network.host(0).address(), network.host(1).address()));
+            try {
+                type(network.host(0), "a", joining[0]);
+                type(network.host(1), "b", joining[1]);
+                type(network.host(0), "a", "millrace topic create orders --replicas 2 && millrace produce orders tea");
+                assertThat(type(network.host(0), "a", "millrace topic describe orders")).as("replicas on both").containsPattern("\\[(1, 2|2, 1)]");
+                assertThat(type(network.host(0), "a", "millrace consume orders --bootstrap b.example.org:9092 --client-config etc/tls/admin.properties")).isEqualTo("tea\n");
+
+                Path certificate = folder.resolve("b/node-b/tls/node.crt");
+                String before = Files.readString(certificate);
+                type(network.host(0), "a", renewing);
+                assertThat(Files.readString(certificate)).isNotEqualTo(before);
+                assertThat(type(network.host(1), "b", "millrace status")).as("the node runs on").contains("b.example.org:9092");
+            } finally {
+                for (String machine : List.of("b", "a")) {
+                    Millrace.command(LIMIT, "stop", "--data", folder.resolve(machine).resolve("data").toString());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.millrace.structure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The JVM says nothing of a compile command for a method that is not there. */
+class CompileCommandsTest {
+
+    private static final String CUT = "dontinline ";
+    private static final Pattern LIMIT = Pattern.compile("MemLimit,(.+)::(.+),\\d+m");
+
+    @Test
+    void everyCommandIsOfAMethodThatThereIs() throws IOException, ClassNotFoundException {
+        List<String> lines = Files.readAllLines(Path.of("../../assembly/src/main/millrace/lib/compile-commands"));
+        assertThat(lines).startsWith("quiet").hasSizeGreaterThan(1);
+        List<String> cuts = lines.stream().filter(line -> line.startsWith(CUT)).toList();
+        assertThat(methods()).containsAll(cuts.stream().map(line -> line.substring(CUT.length())).toList());
+        for (String line : lines.subList(1 + cuts.size(), lines.size())) {
+            Matcher limit = LIMIT.matcher(line);
+            assertThat(limit.matches()).as(line).isTrue();
+            // Of the JDK and the framework, which are not among the classes looked at otherwise.
+            Method[] methods = Class.forName(limit.group(1), false, getClass().getClassLoader()).getDeclaredMethods();
+            assertThat(Stream.of(methods).map(Method::getName)).as(line).anyMatch(name -> limit.group(2).equals("*") || limit.group(2).equals(name));
+        }
+    }
+
+    private static Set<String> methods() {
+        return Bundle.of("io.millrace.broker").classes().stream().map(JavaClass::getMethods).flatMap(Set::stream)
+                .map((JavaMethod method) -> method.getOwner().getName() + "::" + method.getName()).collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,78 @@
+package io.millrace.structure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import io.millrace.kernel.access.RouteRights;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Every route of the REST interface has its right in {@link RouteRights}; one that has none would be for administrators alone. */
+class RoutesTest {
+
+    private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
+    private static final Pattern CONNECTS = Pattern.compile("routes\\.(?:on|taking)\\(\"([A-Z]+)\", (CONNECTOR)?(?: \\+ )?(?:\"([^\"]*)\")?");
+    private static final Pattern SEGMENT = Pattern.compile("(?:case|equals\\()\\s*\"([a-z-]+)\"");
+
+    @Test
+    void everyRouteOfConnectHasItsRight() throws IOException {
+        Set<String> known = RouteRights.all().stream().map(route -> route.method() + " " + route.path()).collect(Collectors.toSet());
+        Set<String> served = new TreeSet<>();
+        try (Stream<Path> files = Files.list(PROJECT.resolve("connect-bundles/runtime/src/main/java/io/millrace/connect/rest"))) {
+            for (Path file : files.toList()) {
+                CONNECTS.matcher(Files.readString(file)).results().forEach(found -> served.add(found.group(1) + " " + (found.group(2) == null ? "" : "/connectors/*")
+                        + (found.group(3) == null ? "" : found.group(3))));
+            }
+        }
+        assertThat(served).hasSizeGreaterThan(30).isSubsetOf(known);
+    }
+
+    /** These tell their paths by what they compare a request's with. */
+    @ParameterizedTest
+    @CsvSource({
+        "platform-core/kernel/src/main/java/io/millrace/kernel/status/PluginsResource.java, /plugins",
+        "streams-bundle/engine/src/main/java/io/millrace/streams/job/JobsResource.java, /jobs"})
+    void everyPathOfOthersHasItsRight(String file, String begin) throws IOException {
+        Set<String> known = RouteRights.all().stream().map(RouteRights.Route::path).filter(path -> path.startsWith(begin)).flatMap(path -> Stream.of(path.split("/")))
+                .collect(Collectors.toSet());
+        Set<String> compared = SEGMENT.matcher(Files.readString(PROJECT.resolve(file))).results().map(found -> found.group(1)).collect(Collectors.toSet());
+        compared.remove("mermaid");
+        assertThat(compared).isNotEmpty().isSubsetOf(known);
+    }
+
+    @Test
+    void thereAreNoOtherResources() {
+        Set<String> resources = Bundle.ALL.stream()
+                .filter(type -> !type.isInterface() && type.getAllRawInterfaces().stream().anyMatch(one -> one.getName().equals("io.millrace.api.http.HttpResource")))
+                .map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
+        assertThat(resources).as("who serves REST; give the routes of a new one their rights, and name it here")
+                .containsExactly("CallersResource", "ConnectRest", "Doorkeeper", "JobsOfAllNodes", "LazyResource", "MetricsResource", "PageData", "PageFiles", "PluginsResource", "RestProxy",
+                        "SessionResource", "StatusResource", "UsersResource", "WaitingResource");
+    }
+
+    @Test
+    void thePageTellsTheRightsThatThereAre() {
+        Map<String, String> words = Map.of("LOOK", "`Describe`", "CONFIGURATIONS", "`DescribeConfigs`", "OPERATE", "`AlterConfigs`", "ADMINISTER", "`Alter`", "NONE", "none", "OWN", "any login");
+        String page = read(PROJECT.resolve("docs/security.md"));
+        assertThat(Stream.of(RouteRights.Right.values()).map(Enum::name)).allSatisfy(right -> assertThat(page).contains("| " + words.get(right)));
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException absent) {
+            throw new UncheckedIOException(absent);
+        }
+    }
+}
