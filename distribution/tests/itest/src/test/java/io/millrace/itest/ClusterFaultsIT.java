@@ -30,6 +30,8 @@ class ClusterFaultsIT {
 
     private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", Fault.values().length);
     private static final int NODES = 3;
+    /** Every topic makes each later restart slower. */
+    private static final int MAX_TOPICS = 30;
 
     /** What happens to a node. */
     private enum Fault {
@@ -75,8 +77,10 @@ class ClusterFaultsIT {
                 workload.addKcat();
                 for (int fault = 0; fault < FAULTS; fault++) {
                     workload.awaitProgress();
-                    LockSupport.parkNanos(random.nextLong(Duration.ofMillis(700).toNanos()));
-                    workload.createTopic();
+                    raiseLoad(random);
+                    if (fault % Math.ceilDiv(FAULTS, MAX_TOPICS) == 0) {
+                        workload.createTopic();
+                    }
                     Map<TopicPartition, Long> confirmed = workload.confirmedOffsets();
                     Fault next = fault < Fault.values().length ? Fault.values()[fault] : Fault.values()[random.nextInt(Fault.values().length)];
                     faults.merge(next, 1, Integer::sum);
@@ -92,6 +96,11 @@ class ClusterFaultsIT {
         } finally {
             nodes.forEach(Millrace::close);
         }
+    }
+
+    private static void raiseLoad(Random random) {
+        Pause.burst();
+        LockSupport.parkNanos(Duration.ofMillis(300 + random.nextInt(500)).toNanos());
     }
 
     private void begin() {
@@ -194,6 +203,7 @@ class ClusterFaultsIT {
     }
 
     private void whileDown(int node, Random random, FileChange change) throws Exception {
+        raiseLoad(random);
         if (random.nextBoolean()) {
             killAll();
             change.run();

@@ -7,6 +7,7 @@ final class Pause {
 
     private static final long NANOS = 50_000_000;
     private static final long CALM = Long.getLong("millrace.crash.calm", 1);
+    private static volatile long burstEnd = System.nanoTime();
 
     private Pause() {}
 
@@ -17,6 +18,11 @@ final class Pause {
 
     /** Between two writes of a load, which {@code -Dmillrace.crash.calm=N} makes N times as light: for runs of hours, whose records are all remembered. */
     static void ofWriter(long nanos) {
-        LockSupport.parkNanos(nanos * CALM);
+        LockSupport.parkNanos(nanos * (System.nanoTime() - burstEnd < 0 ? Math.max(1, CALM / 10) : CALM));
+    }
+
+    /** Lets a calmed load run ten times as fast for a second, so that the next fault hits writes in flight. */
+    static void burst() {
+        burstEnd = System.nanoTime() + 1_000_000_000;
     }
 }
