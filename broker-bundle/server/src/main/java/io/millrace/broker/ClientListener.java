@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.broker.settings.HostPort;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;

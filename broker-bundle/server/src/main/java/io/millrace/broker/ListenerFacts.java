@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.broker.network.Listener;
+import io.millrace.broker.settings.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import io.millrace.broker.cluster.RecoveryPlan;
 import io.millrace.broker.cluster.Rejoin;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.OfflineCopy;
+import io.millrace.broker.settings.DataFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

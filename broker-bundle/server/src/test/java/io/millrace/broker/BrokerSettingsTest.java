@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.settings.HostPort;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;

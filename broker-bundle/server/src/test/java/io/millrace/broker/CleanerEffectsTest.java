@@ -11,6 +11,7 @@ import io.millrace.broker.log.LogStoreConfig;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionLog.Origin;
 import io.millrace.broker.log.clean.LogCleaner;
+import io.millrace.broker.settings.CleanerSettings;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -3,6 +3,7 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.settings.HostPort;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

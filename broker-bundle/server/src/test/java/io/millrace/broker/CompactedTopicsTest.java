@@ -7,6 +7,7 @@ import io.millrace.api.health.HealthCheck.State;
 import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogReader.Isolation;
 import io.millrace.api.log.LogSlice;
+import io.millrace.broker.monitor.CleanerHealth;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.nio.file.Files;

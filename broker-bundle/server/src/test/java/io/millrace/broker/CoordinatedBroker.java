@@ -3,6 +3,7 @@ package io.millrace.broker;
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.handler.Handlers;
+import io.millrace.broker.local.Coordinators;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.LogStoreConfig;
 import io.millrace.broker.metadata.ClusterMetadata;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.settings.HostPort;
 import io.millrace.broker.tls.TlsFiles;
 import io.millrace.broker.tls.TlsServer;
 import io.millrace.testing.Suite;

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.settings;
 
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.metadata.SettingsFollower;
@@ -9,7 +9,7 @@ import java.util.Map;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /** Keeps a listener to the limits of connections that are in force. */
-final class ConnectionSettings implements SettingsFollower {
+public final class ConnectionSettings implements SettingsFollower {
 
     private static final String OVERRIDES = "max.connections.per.ip.overrides";
     private static final String OF_LISTENER = "listener.name.plaintext.";
@@ -19,7 +19,7 @@ final class ConnectionSettings implements SettingsFollower {
     private final Listener listener;
 
     /** @param name of the listener */
-    ConnectionSettings(String name, Listener listener) {
+    public ConnectionSettings(String name, Listener listener) {
         this.name = name;
         this.listener = listener;
     }

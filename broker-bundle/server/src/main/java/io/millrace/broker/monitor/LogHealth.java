@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.monitor;
 
 import io.millrace.api.health.HealthCheck;
 import io.millrace.broker.log.LogStore;
@@ -6,7 +6,7 @@ import io.millrace.broker.log.LogTrouble;
 import java.util.List;
 
 /** Says which log folders are full or offline, and which partitions beside these. One that is well is not worth a word. */
-record LogHealth(LogStore store) implements HealthCheck {
+public record LogHealth(LogStore store) implements HealthCheck {
 
     @Override
     public List<Finding> findings() {

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.local;
 
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
@@ -11,6 +11,7 @@ import io.millrace.broker.metadata.MetadataRecord.ValueSet;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
+import io.millrace.broker.settings.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What the rest of the platform knows of the cluster, out of its metadata. Who has a duty stands there, too: any node gives one away whose node is gone. */
-final class SharedCluster implements Cluster, AutoCloseable {
+public final class SharedCluster implements Cluster, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedCluster.class);
     private static final String DUTY = "duty";
@@ -44,7 +45,7 @@ final class SharedCluster implements Cluster, AutoCloseable {
     private volatile boolean closed;
 
     /** @param mayLead whether this node is alone or has a lease */
-    SharedCluster(ClusterMetadata metadata, BooleanSupplier mayLead) {
+    public SharedCluster(ClusterMetadata metadata, BooleanSupplier mayLead) {
         this.metadata = metadata;
         this.mayLead = mayLead;
         metadata.onChange(this::changed);
@@ -52,7 +53,7 @@ final class SharedCluster implements Cluster, AutoCloseable {
     }
 
     /** Something may have changed. */
-    void changed() {
+    public void changed() {
         signal.release();
     }
 
@@ -81,7 +82,7 @@ final class SharedCluster implements Cluster, AutoCloseable {
     }
 
     /** What this node does when it is not alone any more: what it did before. */
-    List<MetadataRecord> kept() {
+    public List<MetadataRecord> kept() {
         return duties.stream().sorted().<MetadataRecord>map(duty -> new ValueSet(DUTY, duty, Integer.toString(metadata.self().id()).getBytes(StandardCharsets.UTF_8)))
                 .toList();
     }

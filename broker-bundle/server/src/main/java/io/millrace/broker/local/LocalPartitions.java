@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.local;
 
 import io.millrace.api.log.LocalLogs;
 import io.millrace.api.log.LogReader;
@@ -16,7 +16,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 
 /** The partitions for those who read in this process, wherever they are led, and for those who write. */
-final class LocalPartitions implements LocalLogs {
+public final class LocalPartitions implements LocalLogs {
 
     private static final KafkaPrincipal PLATFORM = new KafkaPrincipal("Platform", "writer");
 
@@ -24,7 +24,7 @@ final class LocalPartitions implements LocalLogs {
     private final Brokers brokers;
     private final LocalWriters writers;
 
-    LocalPartitions(ClusterMetadata metadata, Brokers brokers, LocalWriters writers) {
+    public LocalPartitions(ClusterMetadata metadata, Brokers brokers, LocalWriters writers) {
         this.brokers = brokers;
         this.metadata = metadata;
         this.writers = writers;

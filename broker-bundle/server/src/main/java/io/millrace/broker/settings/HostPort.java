@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.settings;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param host a name or an address, without brackets
  */
-record HostPort(String host, int port) {
+public record HostPort(String host, int port) {
 
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
     private static final Pattern LABEL = Pattern.compile("[\\p{L}\\p{N}_-]{1,63}");
@@ -22,7 +22,7 @@ record HostPort(String host, int port) {
     private static final String LOCALHOST = "localhost";
 
     /** @throws IllegalStateException naming what is wrong and the mend */
-    static HostPort parse(String key, String text) {
+    public static HostPort parse(String key, String text) {
         if (text.indexOf(',') >= 0) {
             throw wrong(key, text, "is more than one address", "write one HOST:PORT");
         }
@@ -46,7 +46,7 @@ record HostPort(String host, int port) {
     }
 
     /** One that is told to clients, who have to be able to connect to it. @throws IllegalStateException as {@link #parse} */
-    static HostPort parseAdvertised(String key, String text) {
+    public static HostPort parseAdvertised(String key, String text) {
         HostPort told = parse(key, text);
         if (told.port == 0) {
             throw wrong(key, text, "has port 0, to which nobody can connect", "write the port that clients use");
@@ -85,7 +85,7 @@ record HostPort(String host, int port) {
      *
      * @return one that is unresolved if there is no such host
      */
-    List<InetSocketAddress> toBind() {
+    public List<InetSocketAddress> toBind() {
         if (!host.equalsIgnoreCase(LOCALHOST)) {
             return List.of(new InetSocketAddress(host, port));
         }
@@ -95,7 +95,7 @@ record HostPort(String host, int port) {
     }
 
     /** Where to listen besides, if that is free: who connects to {@code localhost} means this broker also where it was given one address. */
-    List<InetAddress> besides() {
+    public List<InetAddress> besides() {
         return host.equals("127.0.0.1") ? Stream.of(named("::1")).filter(HostPort::isThere).toList() : List.of();
     }
 
@@ -109,7 +109,7 @@ record HostPort(String host, int port) {
     }
 
     /** What to tell clients who are to find it there. Without a loopback address of the other family, the name would lead some of them nowhere. */
-    String toldHost() {
+    public String toldHost() {
         List<InetSocketAddress> bound = toBind();
         return host.equalsIgnoreCase(LOCALHOST) && bound.size() == 1 && !bound.getFirst().isUnresolved() ? bound.getFirst().getAddress().getHostAddress() : host;
     }

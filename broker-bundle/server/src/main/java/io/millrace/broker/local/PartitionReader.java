@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.local;
 
 import io.millrace.api.log.LogReader;
 import io.millrace.api.log.LogSlice;

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.monitor;
 
 import io.millrace.api.metrics.Meter;
 import io.millrace.api.metrics.Meters;

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.monitor;
 
 import io.millrace.api.health.HealthCheck;
 import io.millrace.broker.log.PartitionLog;
@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What replication cannot fix by itself, beside stopped nodes. */
-record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck {
+public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck {
 
     private static final int MAX_NAMED = 5;
 

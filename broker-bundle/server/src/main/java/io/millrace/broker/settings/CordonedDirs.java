@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.settings;
 
 import io.millrace.broker.config.NodeSettings;
 import io.millrace.broker.log.LogStore;
@@ -10,19 +10,19 @@ import java.util.Set;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /** Lets the log store follow which of its folders get no new partitions (KIP-1066). */
-final class CordonedDirs implements SettingsFollower {
+public final class CordonedDirs implements SettingsFollower {
 
-    static final String KEY = "cordoned.log.dirs";
+    public static final String KEY = "cordoned.log.dirs";
     private static final String ALL = "*";
 
     private final LogStore store;
 
-    CordonedDirs(LogStore store) {
+    public CordonedDirs(LogStore store) {
         this.store = store;
     }
 
     /** @throws IllegalStateException if one is none of the folders, in one line for the user */
-    static Set<Path> of(String value, List<Path> folders) {
+    public static Set<Path> of(String value, List<Path> folders) {
         List<Path> cordoned = value.strip().equals(ALL) ? folders : paths(KEY, value);
         for (Path folder : cordoned) {
             if (!folders.contains(folder)) {
@@ -33,7 +33,7 @@ final class CordonedDirs implements SettingsFollower {
     }
 
     /** @throws IllegalStateException if one is there twice or not absolute */
-    static List<Path> paths(String key, String value) {
+    public static List<Path> paths(String key, String value) {
         List<Path> paths = new ArrayList<>();
         for (String text : value.split(",")) {
             if (text.isBlank()) {

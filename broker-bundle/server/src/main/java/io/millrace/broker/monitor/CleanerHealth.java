@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.monitor;
 
 import io.millrace.api.health.HealthCheck;
 import io.millrace.broker.log.clean.CleanerStatus;
@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Says which logs cannot be compacted. One that can be is not worth a word. */
-record CleanerHealth(LogCleaner cleaner) implements HealthCheck {
+public record CleanerHealth(LogCleaner cleaner) implements HealthCheck {
 
     @Override
     public List<Finding> findings() {

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.local;
 
 import io.millrace.api.broker.GroupMember;
 import io.millrace.broker.metadata.ClusterImage;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Those who read logs in some process of the cluster and are in a group, which another node may coordinate. The cluster's metadata tells all nodes of them, and
  * each enters those whose group it coordinates, as long as it does. A node that is alone enters its own at once.
  */
-final class InProcessMembers implements AutoCloseable {
+public final class InProcessMembers implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(InProcessMembers.class);
     private static final String KIND = "group-member";
@@ -89,7 +89,7 @@ final class InProcessMembers implements AutoCloseable {
     private final Map<String, Entered> entered = new HashMap<>();
     private volatile boolean closed;
 
-    InProcessMembers(ClusterMetadata metadata, Coordinators coordinators) {
+    public InProcessMembers(ClusterMetadata metadata, Coordinators coordinators) {
         this.metadata = metadata;
         this.coordinators = coordinators;
         metadata.onChange(signal::release);
@@ -97,7 +97,7 @@ final class InProcessMembers implements AutoCloseable {
     }
 
     /** @see io.millrace.api.broker.Broker#join */
-    GroupMember join(String group, String clientId, Map<String, Integer> partitions) {
+    public GroupMember join(String group, String clientId, Map<String, Integer> partitions) {
         String id = clientId + "-" + UUID.randomUUID();
         Joined joined = new Joined(metadata.self().id(), -1, group, clientId, partitions);
         synchronized (this) {

@@ -1,8 +1,9 @@
-package io.millrace.broker;
+package io.millrace.broker.monitor;
 
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.api.metrics.Meters;
 import io.millrace.broker.handler.Handlers;
+import io.millrace.broker.local.Coordinators;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.PartitionMeters;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /** Everything the broker measures. What it is made of is loaded when somebody first reads. */
-final class BrokerMeters implements MeterSource {
+public final class BrokerMeters implements MeterSource {
 
     private final ClusterMetadata metadata;
     private final LogStore store;
@@ -32,7 +33,7 @@ final class BrokerMeters implements MeterSource {
     private final ReplicaMeters replicas;
     private final Optional<LogCleaner> cleaner;
 
-    BrokerMeters(ClusterMetadata metadata, LogStore store, Handlers handlers, List<Listener> listeners, Quotas quotas,
+    public BrokerMeters(ClusterMetadata metadata, LogStore store, Handlers handlers, List<Listener> listeners, Quotas quotas,
             Coordinators coordinators, IntSupplier controller, Optional<LogCleaner> cleaner) {
         this.metadata = metadata;
         this.store = store;

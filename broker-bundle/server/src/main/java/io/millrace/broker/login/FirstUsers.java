@@ -1,7 +1,6 @@
-package io.millrace.broker;
+package io.millrace.broker.login;
 
 import io.millrace.api.text.TextFile;
-import io.millrace.broker.login.Users;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord.ValueSet;
 import java.io.IOException;
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Users that somebody who can write to the data folder wants to have from the next start on: without one, nobody could log in to add others. A line each, of the
  * form MECHANISM USER=CREDENTIAL, as {@code millrace secure} writes them. The file is gone once they are in the cluster's metadata.
  */
-final class FirstUsers {
+public final class FirstUsers {
 
     private static final Logger LOG = LoggerFactory.getLogger(FirstUsers.class);
     private static final String FILE = "first-users.properties";
@@ -29,7 +28,7 @@ final class FirstUsers {
     }
 
     /** @param data the broker's own folder, beside which the file is */
-    static void enter(Path data, ClusterMetadata metadata) {
+    public static void enter(Path data, ClusterMetadata metadata) {
         Path file = data.resolveSibling(FILE);
         if (!Files.exists(file)) {
             return;

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.settings;
 
 import io.millrace.api.lock.ProcessLock;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.Properties;
 import java.util.function.Supplier;
 
 /** The broker's data folder, held by one process at a time. It knows which node of which cluster its data belongs to. */
-final class DataFolder implements AutoCloseable {
+public final class DataFolder implements AutoCloseable {
 
     private static final String LOCK = ".lock";
     private static final String IDENTITY = "meta.properties";
@@ -29,7 +29,7 @@ final class DataFolder implements AutoCloseable {
      *
      * @param joined whether the cluster was there before the node
      */
-    record Identity(String clusterId, int node, boolean joined) {
+    public record Identity(String clusterId, int node, boolean joined) {
     }
 
     private DataFolder(Path path, ProcessLock lock, Identity identity) {
@@ -43,7 +43,7 @@ final class DataFolder implements AutoCloseable {
      * @param forNobody whose it becomes if it is nobody's
      * @throws IllegalStateException if it cannot be made, is held by another process or belongs to another node
      */
-    static DataFolder open(Path path, OptionalInt nodeId, Supplier<Identity> forNobody) {
+    public static DataFolder open(Path path, OptionalInt nodeId, Supplier<Identity> forNobody) {
         ProcessLock lock = null;
         try {
             Files.createDirectories(path);
@@ -58,7 +58,7 @@ final class DataFolder implements AutoCloseable {
     }
 
     /** @throws IllegalStateException if no node has ever run on it, or one does now */
-    static DataFolder ofStoppedNode(Path path) {
+    public static DataFolder ofStoppedNode(Path path) {
         Supplier<IllegalStateException> none = () -> new IllegalStateException("there is no data of a node in " + path.toAbsolutePath().getParent() + "; name its directory with --data DIR");
         if (Files.notExists(path.resolve(IDENTITY))) {
             throw none.get();
@@ -103,33 +103,33 @@ final class DataFolder implements AutoCloseable {
         }
     }
 
-    String clusterId() {
+    public String clusterId() {
         return identity.clusterId;
     }
 
-    int nodeId() {
+    public int nodeId() {
         return identity.node;
     }
 
-    boolean isJoined() {
+    public boolean isJoined() {
         return identity.joined;
     }
 
     /** The node's copy of what the nodes of a cluster agree on; not there as long as it is alone. */
-    Path quorum() {
+    public Path quorum() {
         return path.resolve("quorum");
     }
 
-    Path logs() {
+    public Path logs() {
         return path.resolve("logs");
     }
 
     /** Where it is remembered which log folders there are. */
-    Path logDirRegistry() {
+    public Path logDirRegistry() {
         return path.resolve("log-dirs");
     }
 
-    Path metadataJournal() {
+    public Path metadataJournal() {
         return path.resolve("metadata.journal");
     }
 

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.local;
 
 import io.millrace.api.broker.GroupMember;
 import io.millrace.api.metrics.Meters;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** The coordinators of groups and transactions of this node. Close them before the logs. */
-final class Coordinators implements AutoCloseable {
+public final class Coordinators implements AutoCloseable {
 
     private final Clockwork clockwork;
     private final GroupCoordinator groups;
@@ -65,12 +65,12 @@ final class Coordinators implements AutoCloseable {
     }
 
     /** The partition whose leader coordinates the group. */
-    TopicPartition groupPartition(String group) {
+    public TopicPartition groupPartition(String group) {
         return groups.shards().partition(group);
     }
 
     /** Likewise, of a transactional id. */
-    TopicPartition transactionPartition(String id) {
+    public TopicPartition transactionPartition(String id) {
         return transactions.shards().partition(id);
     }
 

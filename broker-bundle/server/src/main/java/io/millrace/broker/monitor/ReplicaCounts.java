@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.broker.monitor;
 
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.PartitionState;

@@ -1,4 +1,4 @@
-package io.millrace.broker.visit;
+package io.millrace.broker.interbroker;
 
 import io.millrace.broker.peer.PeerStream;
 import java.io.IOException;

@@ -1,12 +1,8 @@
-package io.millrace.broker;
+package io.millrace.broker.peer;
 
-import io.millrace.broker.peer.Hello;
-import io.millrace.broker.peer.PeerServer;
-import io.millrace.broker.peer.PeerStream;
-import io.millrace.broker.peer.RefusedException;
 
 /** Sends other nodes away from one whose clients have to say who they are, and that has no certificate by which nodes could. */
-final class ClosedToNodes implements PeerServer.Host {
+public final class ClosedToNodes implements PeerServer.Host {
 
     @Override
     public void check(Hello hello) throws RefusedException {

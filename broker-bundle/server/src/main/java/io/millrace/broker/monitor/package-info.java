@@ -1,0 +1,2 @@
+/** The broker's metrics and health checks. */
+package io.millrace.broker.monitor;
