@@ -29,7 +29,7 @@ record AccessRow(Who who, String method, String template, String body) {
                 .toList();
     }
 
-    /** As {@code released-routes.txt} has it. */
+    /** Returns the route in the format of {@code released-routes.txt}. */
     String route() {
         return method + " " + PLACEHOLDER.matcher(template).replaceAll("*").replaceFirst("\\?.*", "");
     }

@@ -26,14 +26,14 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Sends every {@link AccessRow} as every kind of user, and tells who was served or refused against the table. */
+/** Sends every {@link AccessRow} as every kind of user, and reports responses that contradict the table. */
 final class AccessTable {
 
     static final String NOBODY = "nobody";
     static final String READER = "reader";
     static final String MONITOR = "monitor";
 
-    /** The REST proxy's version 3 has the status of each record in the body. */
+    /** Version 3 of the REST proxy returns the status of each record in the body. */
     private static final Pattern REFUSED_IN_BODY = Pattern.compile("\"error_code\":403");
     private static final Pattern NO_ROUTE = Pattern.compile("nothing is served at|HTTP 404 Not Found");
     private static final String RECORD = "\"confidential-record\"";
@@ -64,7 +64,7 @@ final class AccessTable {
             "instance", "instance", "absent", "absent", "connector", "absent", "class", "JdbcSinkConnector",
             "page", "login.html", "setting", "retention.ms", "sha256", "0".repeat(64)));
 
-    /** Creates the users, the topic and the group that the table is about. */
+    /** Creates the users, the topic and the group that the table refers to. */
     AccessTable(SecuredNode node, Setting setting) throws Exception {
         this.node = node;
         this.setting = setting;
@@ -83,14 +83,18 @@ final class AccessTable {
         node.succeed("POST", "/topics/orders", "{\"records\": [{\"value\": " + RECORD + "}]}");
     }
 
-    /** The row's target, for a connector other than the absent one. */
+    /** Returns the row's target for an existing connector. */
     String target(AccessRow row, String connector) {
         Map<String, String> all = new HashMap<>(names);
         all.put("connector", connector);
         return row.target(all);
     }
 
-    /** @param responses gets every response's body. Afterwards the topic and the group are gone. */
+    /**
+     * Sends all requests, which also deletes the topic and the group.
+     *
+     * @param responses collects the body of every response
+     */
     List<String> violations(List<String> responses) throws Exception {
         List<String> violations = new ArrayList<>();
         for (AccessRow row : AccessRow.all()) {

@@ -60,7 +60,7 @@ final class ArchivedCluster implements AutoCloseable {
         http = HttpClient.newBuilder().sslContext(trustingTheAuthority()).build();
     }
 
-    /** In a scratch directory, because {@code millrace secure} also writes settings and a new administrator. */
+    /** Uses a scratch directory, because {@code millrace secure} also writes settings and a new administrator. */
     private void createCertificates() throws IOException, InterruptedException {
         Path scratch = Files.createDirectory(directory.resolve("scratch"));
         Result result = Millrace.commandWith(environment(), LIMIT, "secure", "--etc", scratch.toString(),
@@ -122,7 +122,7 @@ final class ArchivedCluster implements AutoCloseable {
         return user + "-test-only";
     }
 
-    /** Settings of a Kafka client that logs in as the user. */
+    /** Returns the settings of a Kafka client that authenticates as the user. */
     Map<String, Object> client(String user) {
         return ClientSettings.of(String.join(",", NODES.stream().map(this::bootstrap).toList()), Map.of(
                 "security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512",
@@ -131,7 +131,7 @@ final class ArchivedCluster implements AutoCloseable {
                 "ssl.truststore.type", "PEM", "ssl.truststore.location", authority().toString()));
     }
 
-    /** The administrator's GET request to one node; a missing node unless the status is 200. */
+    /** Sends a GET request to one node as the administrator. Returns a MissingNode unless the status is 200. */
     JsonNode get(int node, String path) throws IOException, InterruptedException {
         byte[] login = ("admin:" + password("admin")).getBytes(StandardCharsets.UTF_8);
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + address + ":" + (HTTP_PORT + node) + path))
@@ -140,12 +140,12 @@ final class ArchivedCluster implements AutoCloseable {
         return response.statusCode() == 200 ? JSON.readTree(response.body()) : MissingNode.getInstance();
     }
 
-    /** Fails with the nodes' output if one of them exits, or if the condition does not come true. */
+    /** Fails with the nodes' output if one of them exits, or if the condition is not met in time. */
     void await(String what, Callable<Boolean> condition) throws Exception {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadline || !processes.values().stream().allMatch(Process::isAlive)) {
-                StringBuilder message = new StringBuilder("gave up waiting for " + what);
+                StringBuilder message = new StringBuilder("timed out waiting for " + what);
                 for (int node : processes.keySet()) {
                     message.append("\nnode ").append(node).append(":\n").append(Files.readString(output(node)));
                 }
@@ -155,7 +155,7 @@ final class ArchivedCluster implements AutoCloseable {
         }
     }
 
-    /** Kills the nodes: their data is not used again, and an orderly stop would hand over leadership first. */
+    /** Kills the nodes: their data is not used again, and a clean shutdown would transfer leadership first. */
     @Override
     public void close() {
         processes.values().forEach(Process::destroyForcibly);

@@ -32,7 +32,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One page in a headless Chromium, driven by the DevTools protocol as a user would: by what stands on buttons and beside fields. */
+/**
+ * One page in a headless Chromium, driven through the DevTools protocol. Finds elements as a user would, by the text
+ * of buttons and labels.
+ */
 final class Browser implements AutoCloseable, WebSocket.Listener {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -55,19 +58,19 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         socket = HttpClient.newHttpClient().newWebSocketBuilder().buildAsync(URI.create(address), this).join();
     }
 
-    /** The program, if there is one on the PATH. */
+    /** Returns the Chromium executable, if the PATH has one. */
     static Optional<Path> program() {
         return Arrays.stream(System.getenv("PATH").split(File.pathSeparator)).map(folder -> Path.of(folder, "chromium")).filter(Files::isExecutable).findFirst();
     }
 
-    /** @param folder for its profile and its output */
+    /** @param directory for the browser's profile and output */
     static Browser open(Path program, Path folder, String url) throws IOException {
         Path output = folder.resolve("chromium.log");
         List<String> command = new ArrayList<>(List.of(program.toString(), "--headless=new", "--disable-gpu", "--no-first-run", "--disable-background-networking",
                 "--disable-component-update", "--disable-sync", "--disable-quic", "--ignore-certificate-errors", "--hide-scrollbars", "--remote-debugging-port=0", "--user-data-dir=" + folder.resolve("profile"),
                 "about:blank"));
         if (System.getProperty("user.name").equals("root")) {
-            // Its sandbox refuses to work for root.
+            // Chromium's sandbox does not work for root.
             command.add(1, "--no-sandbox");
         }
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
@@ -88,7 +91,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         return browser;
     }
 
-    /** Loads a page from nothing, as a link from elsewhere does. */
+    /** Loads a page from scratch, as an external link does. */
     void load(String url) {
         ask("Page.navigate", Map.of("url", "about:blank"));
         await("location.href === 'about:blank'");
@@ -106,7 +109,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         return file;
     }
 
-    /** Presses a button that copies something, and returns what is then in the clipboard. */
+    /** Presses a button that copies something, and returns the clipboard's content. */
     String copy(String button) {
         ask("Browser.grantPermissions", Map.of("permissions", List.of("clipboardReadWrite", "clipboardSanitizedWrite")));
         ask("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
@@ -168,7 +171,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
             }
             return got.path("result");
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
-            throw new AssertionError(method + " had no answer", e);
+            throw new AssertionError(method + " got no response", e);
         }
     }
 
@@ -202,12 +205,12 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         }
     }
 
-    /** Errors of the page's scripts, and what its content security policy kept it from. */
+    /** Returns script errors and violations of the content security policy. */
     List<String> complaints() {
         return complaints;
     }
 
-    /** @return what the expression is in the page, waited for if it is a promise */
+    /** Evaluates the expression in the page, and awaits the result if it is a promise. */
     JsonNode value(String expression) {
         JsonNode answer = ask("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
         if (answer.has("exceptionDetails")) {
@@ -220,7 +223,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         try {
             await(expression, () -> value(expression).asBoolean());
         } catch (AssertionError late) {
-            throw new AssertionError(late.getMessage() + "; the page says: " + value("(document.body?.innerText ?? '')").asText() + complaints, late);
+            throw new AssertionError(late.getMessage() + "; the page shows: " + value("(document.body?.innerText ?? '')").asText() + complaints, late);
         }
     }
 
@@ -232,13 +235,13 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         return JSON.valueToTree(text).toString();
     }
 
-    /** Clicks the button or link whose first line or accessible name says so, in a dialog if one is open. */
+    /** Clicks the button or link with this first line or accessible name, in the open dialog if there is one. */
     void click(String text) {
         awaitFrame();
         value(button(text) + ".click()");
     }
 
-    /** As {@link #click}, by the keyboard. */
+    /** Like {@link #click}, but uses the keyboard. */
     void press(String text) {
         awaitFrame();
         value(button(text) + ".focus()");
@@ -246,7 +249,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         ask("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13));
     }
 
-    /** The page draws once a frame, so a dialog that the last click opened is there after this. */
+    /** The page renders once per frame, so a dialog that the last click opened exists after this call. */
     private void awaitFrame() {
         value("new Promise(drawn => requestAnimationFrame(() => drawn(true)))");
     }
@@ -258,7 +261,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         return found;
     }
 
-    /** What one can act on and a screen reader has no name for. */
+    /** Returns the interactive elements that have no accessible name. */
     List<String> nameless() {
         List<String> found = new ArrayList<>();
         for (JsonNode node : ask("Accessibility.getFullAXTree", Map.of()).path("nodes")) {
@@ -270,7 +273,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         return found;
     }
 
-    /** Types into the field whose label begins so, as a keyboard does. */
+    /** Types into the field whose label starts with the given text. */
     void type(String label, String text) {
         awaitFrame();
         String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('label')]"
@@ -281,7 +284,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         ask("Input.insertText", Map.of("text", text));
     }
 
-    /** Chooses from the list whose label begins so. */
+    /** Selects a value in the list whose label starts with the given text. */
     void choose(String label, String value) {
         String found = "[...(document.querySelector('dialog[open]') ?? document).querySelectorAll('label')]"
                 + ".find(one => one.checkVisibility() && one.innerText.trim().startsWith(" + quoted(label) + "))?.control";
@@ -289,7 +292,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         value("{const list = " + found + "; list.value = " + quoted(value) + "; list.dispatchEvent(new Event('change', {bubbles: true}))}");
     }
 
-    /** Gives the page's file field a file. */
+    /** Selects a file in the page's file input. */
     void file(Path file) {
         await("document.querySelector('input[type=file]') !== null");
         String field = ask("Runtime.evaluate", Map.of("expression", "document.querySelector('input[type=file]')")).path("result").path("objectId").asText();
@@ -308,7 +311,10 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         Files.write(file, Base64.getDecoder().decode(ask("Page.captureScreenshot", Map.of("format", "png")).path("data").asText()));
     }
 
-    /** Checks that everything on the page has an accessible name. With {@code -Dconsole.screenshots=DIRECTORY} it also saves a screenshot there. */
+    /**
+     * Checks that every interactive element has an accessible name. With {@code -Dconsole.screenshots=DIRECTORY} it
+     * also saves a screenshot in that directory.
+     */
     void inspect(String name) throws IOException {
         awaitFrame();
         assertThat(nameless()).as(name).isEmpty();

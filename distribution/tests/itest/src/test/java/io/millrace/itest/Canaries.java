@@ -18,17 +18,17 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Secrets in files, the environment, the node's settings and connectors' settings, placed where they make something
- * fail, and a search for them in all that a node says.
+ * Plants secrets in files, the environment, node settings and connector settings so that they cause failures, then
+ * searches the node's responses, metrics and logs for them.
  */
 final class Canaries {
 
     static final Map<String, String> ENVIRONMENT = Map.of("CANARY", "canary-in-environment");
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Every canary begins so. */
+    /** The prefix of every canary. */
     private static final String ANY = "canary-";
-    /** Written into a configuration, and so shown with it to those who may see configurations. */
+    /** Written directly into a configuration, and therefore visible to users who may read configurations. */
     private static final String LITERAL = "canary-literal";
     private static final String SINK = "io.millrace.jdbc.JdbcSinkConnector";
     private static final String SOURCE = "io.millrace.jdbc.JdbcSourceConnector";
@@ -36,12 +36,12 @@ final class Canaries {
     private static final String FILE_SINK = "org.apache.kafka.connect.file.FileStreamSinkConnector";
     private static final String IN_FILE = "${file:secrets.properties:password}";
 
-    /** Nothing listens there. */
+    /** An address on which nothing listens. */
     private final String database = "127.0.0.1:" + Millrace.freePort();
     private final Map<String, Map<String, String>> connectors = new HashMap<>();
     private final Path directory;
 
-    /** Writes the files of a node that is yet to start in the directory. */
+    /** Writes the files of a node that will be started in the directory. */
     Canaries(Path directory) throws IOException {
         this.directory = directory;
         Path etc = Files.createDirectories(directory.resolve("etc/connectors")).getParent();
@@ -60,7 +60,7 @@ final class Canaries {
                 "connection.url", "jdbc:postgresql://" + database + "/shop", "batch.size", "${env:CANARY}"));
         connectors.put("converter", Map.of("connector.class", FILE_SINK, "topics", "unused",
                 "value.converter", "JsonConverter", "value.converter.schemas.enable", "${dir:mounted:token}"));
-        // A plugin of somebody else, which names the file that it cannot open.
+        // A third-party plugin, whose error names the file that it cannot open.
         connectors.put("foreign", Map.of("connector.class", FILE_SINK, "topics", "unused",
                 "file", directory + "/absent/" + IN_FILE));
         for (Map.Entry<String, Map<String, String>> connector : connectors.entrySet()) {
@@ -73,7 +73,7 @@ final class Canaries {
         return directory.resolve("plugins");
     }
 
-    /** @return what the node answers about the connectors and their settings, less what may show literal passwords */
+    /** Returns the node's responses about the connectors and their settings. */
     List<String> provoke(SecuredNode node, AccessTable table) throws Exception {
         List<String> said = new ArrayList<>();
         for (String connector : connectors.keySet()) {
@@ -108,7 +108,7 @@ final class Canaries {
         return said;
     }
 
-    /** Once with a secret in every setting that the connector's class has, and once in only its login. */
+    /** Validates twice: with secrets only in the connection settings, and with a secret in every setting. */
     private List<String> validateWithSecrets(SecuredNode node, String type) throws Exception {
         Map<String, String> login = Map.of("connector.class", type, "name", "validated", "topics", "unused", "topic.prefix", "unused", "mode", "bulk",
                 "connection.url", "jdbc:postgresql://" + database + "/shop?password=" + IN_FILE,
@@ -134,12 +134,12 @@ final class Canaries {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> logs = Files.list(node.file("data/logs"))) {
             for (Path log : logs.toList()) {
-                // Its last line may be cut in the middle of a character.
+                // The last line may end in the middle of a character.
                 lines.addAll(Files.readAllLines(log, StandardCharsets.ISO_8859_1));
             }
         }
         for (String failure : List.of("/absent/" + IN_FILE, "Invalid value ${env:CANARY}")) {
-            assertThat(lines.stream().anyMatch(line -> line.contains(failure))).as("a log has " + failure).isTrue();
+            assertThat(lines.stream().anyMatch(line -> line.contains(failure))).as("a log contains " + failure).isTrue();
         }
         texts.addAll(lines);
         List<String> secrets = List.of(ANY, node.password(ADMIN), node.password(AccessTable.READER),
@@ -148,7 +148,7 @@ final class Canaries {
                 .map(at -> text.substring(Math.max(0, at - 200), Math.min(text.length(), at + 60)))).distinct().toList();
     }
 
-    /** {@link AccessTable} checks who gets these. */
+    /** {@link AccessTable} checks which users may see configurations. */
     private static String withoutShownConfiguration(String response) {
         return response.replaceAll("\"(connection\\.url|connection\\.password|from)\":\"[^\"]*" + LITERAL + "[^\"]*\"", "");
     }

@@ -18,16 +18,18 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same rows, captured in turn by Millrace and by Debezium's plugin on a stock Kafka Connect worker beside a stock Kafka, each as it comes: Millrace delivers
- * exactly once, the worker at least once. Prints the medians of what {@link RowMeter} measures, with the processor time of all of them but the database.
- * {@code -Dmillrace.database.lanes=snapshot,changes,delay} leaves out what is not named; changes and delay come after a snapshot.
+ * Captures the same rows alternately with Millrace and with Debezium on a stock Kafka Connect worker and a stock Kafka
+ * broker. Both use their defaults: Millrace delivers exactly once, the worker at least once. Prints the medians that
+ * {@link RowMeter} measures, with the CPU time of all processes except the database.
+ * {@code -Dmillrace.database.lanes=snapshot,changes,delay} selects the measurements; changes and delay run after a
+ * snapshot.
  */
 @Tag(Suite.TIMING)
 class CaptureComparisonIT {
 
     private static final String JSON = "key.converter.schemas.enable=%1$s\nvalue.converter.schemas.enable=%1$s".formatted(DatabaseThroughputIT.SCHEMAS);
     private static final int SINGLE_CHANGES = 200;
-    /** As often as Debezium looks for changes, so that they come at any time between two looks. */
+    /** Debezium's poll interval, so that changes arrive at any point between two polls. */
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -37,7 +39,7 @@ class CaptureComparisonIT {
         void send(String method, String path, String body) throws Exception;
     }
 
-    /** @param config of a capture, with the place of its topics' prefix */
+    /** @param config the CDC connector's configuration, with a placeholder for the topic prefix */
     private record Side(RowMeter meter, Call connect, String config) {
 
         void capture(Statement database, String prefix) throws Exception {
@@ -45,11 +47,11 @@ class CaptureComparisonIT {
             connect.send("PUT", "/connectors/" + prefix + "/config", config.formatted(prefix));
             meter.capture(database, prefix + ".public.rows", SINGLE_CHANGES, LONGEST_PAUSE);
             connect.send("DELETE", "/connectors/" + prefix, "");
-            meter.await("the capture to end", () -> RowMeter.number(database, "SELECT count(*) FROM pg_replication_slots WHERE active") == 0);
-            // Debezium's stay until somebody drops them, and the server would keep its log for them.
+            meter.await("the connector to stop", () -> RowMeter.number(database, "SELECT count(*) FROM pg_replication_slots WHERE active") == 0);
+            // Debezium leaves its slot and publication behind, and the server would retain WAL for the slot.
             database.execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = 'debezium'");
             database.execute("DROP PUBLICATION IF EXISTS dbz_publication");
-            meter.await("no slot to be left", () -> RowMeter.number(database, "SELECT count(*) FROM pg_replication_slots") == 0);
+            meter.await("all slots to be dropped", () -> RowMeter.number(database, "SELECT count(*) FROM pg_replication_slots") == 0);
         }
     }
 

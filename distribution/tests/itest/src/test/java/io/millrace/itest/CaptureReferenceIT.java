@@ -26,9 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random transactions are captured twice: by a connector of the platform, and by {@code millrace capture}, which runs Debezium's own engine. Every event has to be the
- * same, field by field, in the same order. Beside them each of the two sends the rows of a table that was changed again, at a time of its own.
- * {@code -Dmillrace.capture.transactions=} sets how many there are, {@code -Dseed=} repeats a run.
+ * Captures random transactions twice: with the CDC connector, and with {@code millrace capture}, which runs Debezium's
+ * own engine. The events must be equal, field by field and in the same order. Both also snapshot an altered table
+ * again, at different times, so those events are ignored. {@code -Dmillrace.capture.transactions=} sets the number of
+ * transactions, and {@code -Dseed=} repeats a run.
  */
 @Tag(Suite.COMPAT)
 class CaptureReferenceIT {
@@ -44,7 +45,7 @@ class CaptureReferenceIT {
             (id int, part text DEFAULT 'a', n numeric, price numeric(12,3), big bigint, small smallint, real4 real, real8 double precision, yes boolean, txt text, fixed char(5),
              bin bytea, day date, at timestamp, at_zone timestamptz, clock time, span interval, doc jsonb, uid uuid, list int[], words text[], address inet, bits bit(5), point point,
              mood mood, later text DEFAULT 'later', PRIMARY KEY (%s))""";
-    /** Every one with random parts of its own. */
+    /** SQL assignments, with placeholders for random numbers. */
     private static final List<String> VALUES = List.of("n = %1$d.%2$d", "n = NULL", "price = %1$d / 7.0", "big = %2$d * 9007199254740993", "small = %2$d", "real4 = %1$d / 3.0",
             "real8 = 1e300 / (%2$d + 1)", "yes = NOT coalesce(yes, false)", "txt = 'ä\"\\n%1$d'", "txt = repeat('x%1$d', 3000)", "txt = ''", "fixed = 'a%2$d'", "bin = '\\x00ff%2$02d'",
             "day = date '2000-02-29' + %1$d", "day = 'infinity'", "at = timestamp '1969-12-31 23:59:59.999999' + %1$d * interval '1.000001 s'",
@@ -75,14 +76,14 @@ class CaptureReferenceIT {
                     {"name": "same", "config": {"connector.class": "io.millrace.cdc.CdcSourceConnector", "database.url": "%s", "topic.prefix": "capture", "snapshot.mode": "no_data",
                      "decimal.handling.mode": "string", "interval.handling.mode": "string", "time.precision.mode": "isostring", "tombstones.on.delete": "false",
                      "value.converter": "org.apache.kafka.connect.json.JsonConverter", "value.converter.schemas.enable": "false"}}""".formatted(url));
-            // A slot counts as active already while it is made, and lacks what is written then.
-            millrace.await("both read changes", LIMIT, () -> number(first, "SELECT count(*) FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL") == 2);
+            // A slot is already active while it is being created, and misses what is written during that time.
+            millrace.await("both slots to stream", LIMIT, () -> number(first, "SELECT count(*) FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL") == 2);
 
             new Writers(new Random(SEED), first, second).run();
             for (String table : TABLES) {
                 execute(first, "INSERT INTO " + table + " (id) VALUES (-1)");
             }
-            millrace.await("the reference has printed all", LIMIT, () -> ends(printed) == TABLES.size());
+            millrace.await("the reference to print all events", LIMIT, () -> ends(printed) == TABLES.size());
             List<JsonNode> expected = new ArrayList<>();
             for (String line : Files.readAllLines(printed)) {
                 expected.add(comparable(line));
@@ -91,7 +92,7 @@ class CaptureReferenceIT {
             int events = 0;
             for (String table : TABLES) {
                 String topic = "capture.public." + table;
-                millrace.await("topic " + topic + " has all", LIMIT, () -> TopicTail.committed(millrace.bootstrap(), topic).stream().anyMatch(CaptureReferenceIT::isEnd));
+                millrace.await("topic " + topic + " to have all events", LIMIT, () -> TopicTail.committed(millrace.bootstrap(), topic).stream().anyMatch(CaptureReferenceIT::isEnd));
                 List<JsonNode> captured = new ArrayList<>();
                 for (String value : TopicTail.committed(millrace.bootstrap(), topic)) {
                     captured.add(comparable(value));
@@ -124,9 +125,9 @@ class CaptureReferenceIT {
         String topic = "capture.public.two_keys";
         long rows = number(database, "SELECT count(*) FROM two_keys");
         assertThat(command(millrace, "snapshot", "same", "public.two_keys").output()).contains("millrace capture show same");
-        millrace.await("the rows once more", LIMIT, () -> TopicTail.committed(millrace.bootstrap(), topic).stream().filter(event -> event.contains("\"op\":\"r\"")).count() == rows);
-        // Those of the changed table may still be on their way.
-        millrace.await("the end of what was asked for", LIMIT, () -> shown(millrace).contains("Incremental Snapshot completed"));
+        millrace.await("the rows of the new snapshot", LIMIT, () -> TopicTail.committed(millrace.bootstrap(), topic).stream().filter(event -> event.contains("\"op\":\"r\"")).count() == rows);
+        // The snapshot of the altered table may still be running.
+        millrace.await("the requested snapshot to complete", LIMIT, () -> shown(millrace).contains("Incremental Snapshot completed"));
         Result refused = command(millrace, "snapshot", "same", "public.nothing");
         assertThat(refused.exitCode()).isNotZero();
         assertThat(refused.output()).contains("there is no table public.nothing");
@@ -154,7 +155,7 @@ class CaptureReferenceIT {
         }
     }
 
-    /** Two sessions whose transactions overlap; each writes to rows of its own, so that none waits for the other. */
+    /** Two sessions whose transactions overlap. Each writes its own rows, so that neither blocks the other. */
     private record Writers(Random random, Connection first, Connection second) {
 
         void run() throws SQLException {
@@ -207,7 +208,7 @@ class CaptureReferenceIT {
         }
     }
 
-    /** Without what says when, and for whom, the event was made. */
+    /** Removes the timestamps that say when the event was created. */
     private static JsonNode comparable(String event) throws IOException {
         ObjectNode read = (ObjectNode) JSON.readTree(event);
         read.remove(List.of("ts_ms", "ts_us", "ts_ns"));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands that are Kafka clients, typed into a shell. */
+/** Runs the commands that act as Kafka clients in a shell. */
 @Tag(Suite.COMPAT)
 @Timeout(900)
 class ClientCommandsIT {
@@ -56,7 +56,7 @@ class ClientCommandsIT {
             assertThat(type(0, "millrace consume source -p 2 --last 2 --format %v")).isEqualTo("v1\nv2\n");
             assertThat(type(0, "millrace consume source -p 2 --key 1 --key-as int --format %v")).isEqualTo("v1\n");
             assertThat(type(1, "millrace consume source -p 2 --group g > /dev/full")).contains("cannot write to the standard output");
-            assertThat(type(0, "millrace consume source -p 2 --group g --max-messages 2 --format %v")).as("nothing lost was committed").isEqualTo("v0\nv1\n");
+            assertThat(type(0, "millrace consume source -p 2 --group g --max-messages 2 --format %v")).as("offsets of unwritten records were not committed").isEqualTo("v0\nv1\n");
             assertThat(type(0, "millrace consume source -p 2 --group g --format %v")).isEqualTo("v2\n");
             assertThat(type(0, "millrace group reset g --to " + (now - 3_600_000))).containsPattern("source +2 +3 +0");
             assertThat(type(1, "millrace group reset g --to " + now / 1000)).contains("beyond the end");
@@ -113,7 +113,7 @@ class ClientCommandsIT {
         return new KafkaProducer<>(new HashMap<>(settings), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    /** As Kafka's own consumer sees the first three partitions. */
+    /** Reads the first three partitions with Kafka's own consumer. */
     private static List<String> records(Millrace node, String topic) {
         List<TopicPartition> partitions = List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1), new TopicPartition(topic, 2));
         List<String> found = new ArrayList<>();

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes of which one after the other fails under load. Longer: {@code -Dmillrace.cluster.faults=300}; the same faults again:
- * {@code -Dseed=N}.
+ * Injects faults into a three-node cluster under load, one at a time. {@code -Dmillrace.cluster.faults=300} runs
+ * longer, and {@code -Dseed=N} repeats the same faults.
  */
 @Tag(Suite.FAULTS)
 class ClusterFaultsIT {
@@ -33,27 +33,27 @@ class ClusterFaultsIT {
     /** Every topic makes each later restart slower. */
     private static final int MAX_TOPICS = 30;
 
-    /** What happens to a node. */
+    /** A fault that is injected into a node. */
     private enum Fault {
-        /** Its process dies. */
+        /** The process is killed. */
         KILL,
-        /** Its process stands still for longer than its lease. */
+        /** The process is suspended for longer than its lease. */
         PAUSE,
-        /** Likewise, so shortly that nobody takes its place. */
+        /** The process is suspended too briefly to cause a failover. */
         HICCUP,
-        /** It is stopped in order. */
+        /** The node is shut down cleanly. */
         STOP,
-        /** All processes die at once. */
+        /** All processes are killed at once. */
         KILL_ALL,
-        /** Its directory is put back from a copy, while the others run or after all have died. */
+        /** The data directory is restored from a backup, while the other nodes run or after all were killed. */
         RESTORE,
-        /** A segment is removed, cut short or has a bit flipped, likewise. */
+        /** A segment is deleted, truncated or has a bit flipped, while the other nodes run or after all were killed. */
         DAMAGE,
-        /** It is unregistered and joins again with an empty directory. */
+        /** The node is unregistered and rejoins with an empty directory. */
         REPLACE,
-        /** A partition is moved away from it and back, with a kill and a cancel in between. */
+        /** A partition is reassigned away from the node and back, with a kill and a cancellation in between. */
         MOVE,
-        /** It is away while {@code min.insync.replicas} is lowered and raised. */
+        /** The node is down while {@code min.insync.replicas} is lowered and raised. */
         MIN_ISR
     }
 
@@ -229,7 +229,7 @@ class ClusterFaultsIT {
         }
     }
 
-    /** None is ready before there are two. */
+    /** Starts the nodes in parallel, because none becomes ready without a quorum. */
     private void restartAll() throws InterruptedException {
         List<Thread> starts = new ArrayList<>();
         for (int each = 0; each < NODES; each++) {

@@ -24,9 +24,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three hosts, each with a disk and a cable of its own, which fail under load. Takes minutes and much memory. More faults:
- * {@code -Dmillrace.cluster.faults=N}; the same faults again: {@code -Dseed=N}; as many as fit into a time:
- * {@code -Dmillrace.cluster.minutes=N}; hundreds of them: {@code -Dmillrace.crash.calm=10}.
+ * Injects power, network and disk faults under load into three hosts, each with its own disk and network link. Takes
+ * minutes and much memory. {@code -Dmillrace.cluster.faults=N} sets the number of faults,
+ * {@code -Dmillrace.cluster.minutes=N} limits the time, and {@code -Dseed=N} repeats the same faults. For hundreds of
+ * faults, add {@code -Dmillrace.crash.calm=10}.
  */
 @Tag(Suite.FAULTS)
 class ClusterHostFaultsIT {
@@ -39,15 +40,15 @@ class ClusterHostFaultsIT {
     private static final long DISK = (1L << 30) + FAULTS * (100L << 20);
 
     private enum Fault {
-        /** Power, of one. */
+        /** One host loses power. */
         POWER,
-        /** Its cable is pulled. */
+        /** The host's network link goes down. */
         CABLE,
-        /** The other nodes do not reach it any more, clients do. */
+        /** The host is partitioned from the other nodes, but clients still reach it. */
         SEPARATED,
-        /** There is not a byte left on its disk. */
+        /** The host's disk is completely full. */
         FULL_DISK,
-        /** Power, of all at once. */
+        /** All hosts lose power at once. */
         POWER_OF_ALL
     }
 
@@ -136,7 +137,7 @@ class ClusterHostFaultsIT {
                 disks.get(host).fill();
                 try {
                     workload.awaitProgress();
-                    // Its host has no space for that, and is to have its replicas nevertheless, later.
+                    // The host has no space for this topic now, and must still get its replicas later.
                     workload.createTopic();
                     LockSupport.parkNanos(more.toNanos());
                     workload.awaitProgress();
@@ -148,7 +149,7 @@ class ClusterHostFaultsIT {
                 for (int each = 0; each < HOSTS; each++) {
                     cutPower(each);
                 }
-                // None is ready before there are two.
+                // Start in parallel, because no node becomes ready without a quorum.
                 List<Thread> starts = new ArrayList<>();
                 for (int each = 0; each < HOSTS; each++) {
                     int starting = each;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of one cluster on one machine, as users see them with the command line. */
+/** Tests a three-node cluster on one machine through the command line. */
 @Timeout(180)
 class ClusterIT {
 
@@ -32,12 +32,12 @@ class ClusterIT {
         Path early = PluginFile.sample("1").writeTo(folder.resolve("early-1.0.0.jar"));
         Path late = PluginFile.sample("1").writeTo(folder.resolve("late-1.0.0.jar"));
         try (Millrace first = Millrace.start(folder.resolve("a"))) {
-            assertThat(first.get("/status").has("nodes")).as("a node that is alone tells of none").isFalse();
+            assertThat(first.get("/status").has("nodes")).as("a single node lists no nodes").isFalse();
             assertSucceeds("plugin", "install", early.toString(), "--data", folder.resolve("a").toString());
             try (Millrace second = Millrace.start(folder.resolve("b"), "--join", first.bootstrap())) {
                 awaitStatus(List.of(first, second), "both nodes", status -> live(status) == 2 && addresses(status) == 2);
                 assertThat(second.awaitPlugin("early")).isEqualTo("1.0.0");
-                // Returns when it is on all nodes.
+                // The command returns once the plugin is on all nodes.
                 assertSucceeds("plugin", "install", late.toString(), "--data", folder.resolve("b").toString());
                 assertThat(first.get("/plugins/late").path("state").asText()).isEqualTo("ACTIVE");
                 int kafka;
@@ -50,13 +50,13 @@ class ClusterIT {
                     createTopic(first);
                     third.kill();
                 }
-                awaitStatus(List.of(first, second), "the dead one", status -> live(status) == 2 && status.path("state").asText().equals("DEGRADED")
+                awaitStatus(List.of(first, second), "the killed node to be reported", status -> live(status) == 2 && status.path("state").asText().equals("DEGRADED")
                         && status.path("health").toString().contains("node 3 (127.0.0.1:" + kafka + ") is gone since "));
-                second.await("the replicas that are missing to be told", LIMIT,
+                second.await("under-replicated partitions to be reported", LIMIT,
                         () -> sum(first, second, "kafka_server_replicamanager_underreplicatedpartitions") > 0);
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_activecontrollercount")).isEqualTo(1);
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_offlinepartitionscount")).isZero();
-                assertThat(sum(first, second, "kafka_controller_kafkacontroller_fencedbrokercount")).as("both know it").isEqualTo(2);
+                assertThat(sum(first, second, "kafka_controller_kafkacontroller_fencedbrokercount")).as("both nodes report the fenced broker").isEqualTo(2);
                 Result told = Millrace.command(LIMIT, "status", "--data", folder.resolve("b").toString());
                 assertThat(told.exitCode()).as(told.output()).isEqualTo(3);
                 assertThat(told.output()).contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again", "lagging:")
@@ -67,8 +67,8 @@ class ClusterIT {
                 try (Millrace third = Millrace.startOn(kafka, folder.resolve("c"))) {
                     // Plugins start in the order of their names.
                     assertThat(third.awaitPlugin("late")).isEqualTo("1.0.0");
-                    third.await("the plugin to go that was removed", LIMIT, () -> !third.answers("/plugins/early"));
-                    awaitStatus(List.of(first, second, third), "the topic that was made anew to have all replicas",
+                    third.await("the removed plugin to disappear", LIMIT, () -> !third.answers("/plugins/early"));
+                    awaitStatus(List.of(first, second, third), "the recreated topic to have all replicas",
                             status -> live(status) == 3 && status.path("state").asText().equals("OK"));
                 }
             }

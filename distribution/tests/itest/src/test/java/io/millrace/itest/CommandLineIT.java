@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every command does what its page says; {@link PagesIT} has the other pages. */
+/** Checks that every command does what its documentation page says. {@link PagesIT} covers the other pages. */
 @Timeout(600)
 @Order(3)
 @Tag(Suite.COMPAT)
@@ -30,7 +30,7 @@ class CommandLineIT {
 
     private static final Path PROJECT = Path.of("..", "..", "..");
     private static final Duration LIMIT = Duration.ofSeconds(120);
-    /** Those that the page leaves to {@code --help}; after its examples. */
+    /** Examples for the commands that the page leaves to {@code --help}. They run after the page's examples. */
     private static final String OTHERS = """
             ```
             $ millrace topic delete orders
@@ -61,7 +61,7 @@ class CommandLineIT {
             Millrace ...
             ```
             """;
-    /** What tests of their own run. */
+    /** Commands that other tests cover. */
     private static final String ELSEWHERE = "start|stop|status|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|"
             + "plugin (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin";
     private static final Pattern COMPLETED = Pattern.compile("(?m)^function _picocli_millrace_(\\w+)\\(");
@@ -93,13 +93,13 @@ class CommandLineIT {
         }
     }
 
-    /** Each, as the completion for shells has them. */
+    /** Lists the commands that need an example, taken from the shell completion script. */
     private List<String> commands() throws IOException, InterruptedException {
         return COMPLETED.matcher(Millrace.command(LIMIT, "completion", "bash").output()).results().map(found -> found.group(1).replace('_', ' '))
                 .filter(command -> !command.matches(ELSEWHERE)).toList();
     }
 
-    /** @param places what stands on the page, to what it is here */
+    /** @param replacements maps text on the page to its value in this test */
     private void run(List<PageExample> examples, Map<String, String> environment, Map<String, String> places) throws Exception {
         assertThat(examples).isNotEmpty();
         for (PageExample example : examples) {
@@ -115,7 +115,7 @@ class CommandLineIT {
             builder.environment().putAll(environment);
             Process process = builder.start();
             process.getOutputStream().close();
-            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as("%s ends", command).isTrue();
+            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as("%s exits", command).isTrue();
             boolean done = process.exitValue() == 0;
             String printed = Files.readString(done ? output : errors, StandardCharsets.UTF_8);
             if (example.printed() == null || example.printed().equals("...")) {
@@ -130,7 +130,7 @@ class CommandLineIT {
         return Map.of("PATH", folder + ":" + System.getenv("PATH"), "XDG_STATE_HOME", folder.resolve("state").toString(), "MILLRACE_URL", "", "MILLRACE_DATA", "");
     }
 
-    /** The job that the page on stream jobs begins with. */
+    /** Builds the first job on the page about stream jobs. */
     private void packWordCount() throws IOException {
         String page = Files.readString(PROJECT.resolve("docs/streams.md"));
         String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(page).results().map(block -> block.group(1)).findFirst().orElseThrow();

@@ -12,10 +12,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console in a real browser, as somebody uses it who has nothing else. */
+/** Tests the web console in a real browser, as a user without other tools would use it. */
 class ConsoleIT {
 
-    /** Names and records may hold anything. */
+    /** Names and records may contain any text. */
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
     @TempDir
@@ -24,7 +24,7 @@ class ConsoleIT {
     @Test
     void somebodyWithABrowserAloneBringsDataInReadsItAndSetsAGroupBack() throws Exception {
         Optional<Path> program = Browser.program();
-        assumeTrue(program.isPresent(), "there is no chromium on the PATH; Debian has it as the package chromium");
+        assumeTrue(program.isPresent(), "chromium is not on the PATH; install the Debian package chromium");
         Path lines = Files.writeString(folder.resolve("lines.txt"), "one\n" + MARKUP + "\n");
         try (Millrace millrace = Millrace.start(folder.resolve("data")); Browser browser = Browser.open(program.get(), folder, millrace.url() + "/")) {
             browser.awaitText("Nothing flows here yet");
@@ -61,7 +61,7 @@ class ConsoleIT {
             browser.awaitText(MARKUP);
 
             try (GroupReader reader = new GroupReader(millrace.bootstrap(), "readers", "lines")) {
-                millrace.await("the group to read all", Duration.ofSeconds(20), () -> reader.values().size() == 3 && !reader.committed().isEmpty());
+                millrace.await("the group to read all records", Duration.ofSeconds(20), () -> reader.values().size() == 3 && !reader.committed().isEmpty());
             }
             OtherGroup.join(millrace.kafkaPort(), "workers", "connect");
             browser.click("Consumers");
@@ -83,12 +83,12 @@ class ConsoleIT {
             }
             assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/layout.js"))).asText()).isEmpty();
             assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/units.js"))).asText()).isEmpty();
-            // Chromium takes the refusal of a record for an error of the page.
+            // Chromium logs the request for a rejected record as a page error.
             assertThat(browser.complaints()).allMatch(complaint -> complaint.contains("/written"));
         }
     }
 
-    /** By keyboard alone, which stays where it was. */
+    /** Uses only the keyboard, and checks that the focus is kept. */
     private static void setSeveralTopicsBack(Millrace millrace, Browser browser) throws Exception {
         millrace.send("POST", "/console/data/topics", "{\"name\":\"more\",\"partitions\":2}");
         millrace.send("POST", "/console/data/groups/readers/offsets", "{\"topic\":\"more\",\"to\":\"latest\"}");

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console in a real browser on each kind of node: open, secured, and on an Apache Kafka cluster; directly and behind a reverse proxy. */
+/**
+ * Tests the web console in a real browser on each kind of node (unsecured, secured, and on an Apache Kafka cluster),
+ * directly and behind a reverse proxy.
+ */
 @Tag(Suite.COMPAT)
 @Timeout(600)
 class ConsolePagesIT {
@@ -43,7 +46,7 @@ class ConsolePagesIT {
 
     @BeforeEach
     void findChromium() {
-        assumeTrue(Browser.program().isPresent(), "there is no chromium on the PATH; Debian has it as the package chromium");
+        assumeTrue(Browser.program().isPresent(), "chromium is not on the PATH; install the Debian package chromium");
         chromium = Browser.program().orElseThrow();
     }
 
@@ -198,7 +201,7 @@ class ConsolePagesIT {
                         "DENY User:ann DESCRIBE_CONFIGS TOPIC PREFIXED retr");
     }
 
-    /** As a user who may read the topic orders and nothing else. */
+    /** Runs as a user who may read the topic orders and nothing else. */
     private static void useFewRights(Browser browser) throws Exception {
         browser.value("location.hash = '#/topics/orders/messages/0/0'");
         browser.click("Resend");
@@ -230,7 +233,7 @@ class ConsolePagesIT {
         browser.awaitText("Log out");
     }
 
-    /** Chromium logs each response with an error status; errors of scripts and of the content security policy are other entries. */
+    /** Chromium logs every response with an error status. Any other entry is a script or security policy error. */
     private static void assertOnlyRefusedRequests(Browser browser) {
         assertThat(browser.complaints()).allMatch(complaint -> complaint.matches(".*responded with a status of 4\\d\\d.*"));
     }

@@ -27,11 +27,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * What a user does with topics and messages in the console, on any kind of node. Kafka's own clients write the records and check the results.
+ * Works with topics and messages in the web console, on any kind of node. Kafka's own clients write the records and
+ * check the results.
  *
- * @param url      of the console, without a slash at its end
+ * @param url      the console's URL, without a trailing slash
  * @param client   settings of a Kafka client that may do everything
- * @param scenario begins the names of screenshots
+ * @param scenario the prefix of screenshot names
  */
 record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path downloads, String scenario) {
 
@@ -39,9 +40,9 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
     private static final String ZURICH = "{\"city\": \"Z\\u00fcrich\", \"amount\": 10.50}";
     private static final byte[] BINARY_KEY = {(byte) 0xff, 0, 1};
     private static final List<Header> HEADERS = List.of(new RecordHeader("h", BINARY_KEY), new RecordHeader("h", null), new RecordHeader("h", new byte[0]));
-    /** Larger than what a list shows of a value. */
+    /** Larger than the part of a value that a list shows. */
     private static final String LARGE = "x".repeat(900_000) + "the end";
-    /** So many that a search has to go back several times. */
+    /** Enough records that a search has to read backwards in several steps. */
     private static final int FILLERS = 1500;
 
     void run() throws Exception {
@@ -58,7 +59,7 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         }
     }
 
-    /** Offsets 0 to 3 are the records that the tour looks at. Timestamps fall. */
+    /** The tour uses the records at offsets 0 to 3. Timestamps decrease with the offset. */
     private void produce() throws Exception {
         long now = System.currentTimeMillis();
         List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>(List.of(new ProducerRecord<>("orders", 0, now, bytes("c1"), bytes(ZURICH)),

@@ -13,12 +13,16 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** One side of a copy in a test. What it holds is read with the server's own functions, never with the copy's code. */
+/** The source or target of a copy. Its content is read with the server's own functions, never with the copy's code. */
 record CopiedDatabase(String kind, String address, String name) {
 
     static final String POSTGRESQL = "postgresql";
 
-    /** Creates the database. @param kind the scheme of its URL */
+    /**
+     * Creates the database.
+     *
+     * @param kind the scheme of its URL
+     */
     static CopiedDatabase create(String kind, String address, String name) {
         new CopiedDatabase(kind, address, kind.equals(POSTGRESQL) ? "postgres" : "").run("CREATE DATABASE " + name);
         return new CopiedDatabase(kind, address, name);
@@ -56,7 +60,7 @@ record CopiedDatabase(String kind, String address, String name) {
         }
     }
 
-    /** Sorted, with a bar between columns. */
+    /** Returns the rows sorted, with {@code |} between columns. */
     List<String> rows(String query) {
         try (Connection connection = connect(); Statement statement = connection.createStatement(); ResultSet found = statement.executeQuery(query)) {
             List<String> rows = new ArrayList<>();
@@ -74,7 +78,7 @@ record CopiedDatabase(String kind, String address, String name) {
         }
     }
 
-    /** Each table's columns and rows, in a form that is the same on both sides. */
+    /** Returns each table's columns and rows, in a form that is the same on both sides. */
     Map<String, List<String>> contents(CopiedDatabase other) {
         Map<String, List<String>> columns = new TreeMap<>();
         for (String row : rows("SELECT table_name, column_name FROM information_schema.columns WHERE table_name NOT LIKE 'millrace%' AND table_schema = "
@@ -106,7 +110,7 @@ record CopiedDatabase(String kind, String address, String name) {
         }).formatted(column);
     }
 
-    /** Types, NOT NULL, defaults, indexes and constraints, comparable between servers of one kind. */
+    /** Returns types, NOT NULL, defaults, indexes and constraints, comparable between servers of one kind. */
     List<String> schema() {
         return rows(isPostgres() ? """
                 SELECT attrelid::regclass || ' ' || attname || ' ' || format_type(atttypid, atttypmod) || ' ' || attnotnull || attidentity::text || attgenerated::text

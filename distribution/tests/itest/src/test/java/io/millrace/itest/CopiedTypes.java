@@ -2,7 +2,10 @@ package io.millrace.itest;
 
 import java.util.List;
 
-/** Column types with extreme values, as "family; type; value; value...". The family says how {@link CopiedDatabase} compares them. */
+/**
+ * Column types with extreme values, as "family; type; value; value...". The family determines how
+ * {@link CopiedDatabase} compares the values.
+ */
 final class CopiedTypes {
 
     record Type(String family, String sql, List<String> values) {}

@@ -10,7 +10,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Random tables, schema changes and transactions on a real server. Every statement is valid, so a failure is the test's fault and fails it. */
+/**
+ * Runs random tables, schema changes and transactions on a real server. Every statement is valid, so an SQL error is a
+ * bug in the test and fails it.
+ */
 final class CopyWorkload implements AutoCloseable {
 
     private static final int IDS = 40;
@@ -118,7 +121,7 @@ final class CopyWorkload implements AutoCloseable {
                 columns.remove(column);
                 columns.put(added, type);
             }
-            // On PostgreSQL the second time changes the values and not the type.
+            // On PostgreSQL, a second run changes the values but not the type.
             case 7 -> run(alter + (postgres ? "ALTER COLUMN id TYPE bigint USING -id - 1" : "MODIFY id bigint" + (table.startsWith("keyed") ? " NOT NULL" : "")));
             default -> run("CREATE INDEX index" + counter++ + " ON " + table + " (id)");
         }

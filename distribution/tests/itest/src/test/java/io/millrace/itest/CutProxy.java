@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Passes connections on to a server of this machine, until it cuts all of them at whatever byte they are. */
+/** A TCP proxy to a local server that can reset all its connections at an arbitrary byte. */
 final class CutProxy implements AutoCloseable {
 
     private final ServerSocket entrance;
@@ -38,7 +38,7 @@ final class CutProxy implements AutoCloseable {
                 open.add(client);
                 Thread.ofVirtual().start(() -> connect(client));
             } catch (IOException _) {
-                // It is closed, or a client was gone before it was let in.
+                // The proxy is closed, or a client disconnected before it was accepted.
             }
         }
     }
@@ -58,7 +58,7 @@ final class CutProxy implements AutoCloseable {
         try {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException _) {
-            // One of them has gone, and so does the other.
+            // One side disconnected, so both are closed.
         } finally {
             end(from);
             end(to);
@@ -70,17 +70,17 @@ final class CutProxy implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException _) {
-            // It is gone.
+            // Already closed.
         }
     }
 
-    /** Whoever reads or writes gets a reset. */
+    /** Resets all connections. */
     void cut() {
         for (Socket socket : open) {
             try {
                 socket.setSoLinger(true, 0);
             } catch (IOException _) {
-                // It is closed.
+                // Already closed.
             }
             end(socket);
         }

@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Whether a table has the rows of another one in another database, as both servers print them. Columns that the copy alone has do not count. */
+/**
+ * Compares a table with its copy in another database, using the text form that both servers print. Ignores columns
+ * that exist only in the copy.
+ */
 final class DatabaseDifference {
 
     private static final int SHOWN = 3;
@@ -20,15 +23,15 @@ final class DatabaseDifference {
 
     private DatabaseDifference() {}
 
-    /** @return what differs, for people; empty if nothing does */
+    /** Returns a readable description of the differences, or an empty string if there are none. */
     static String of(Connection source, String table, Connection copy, String copied) throws SQLException {
         Map<String, String> columns = columns(source, table);
         Map<String, String> there = columns(copy, copied);
         if (there.isEmpty()) {
-            return ask(source, "SELECT 1 FROM " + table + " LIMIT 1").isEmpty() ? "" : copied + " is not there";
+            return ask(source, "SELECT 1 FROM " + table + " LIMIT 1").isEmpty() ? "" : copied + " does not exist";
         }
         List<String> values = columns.keySet().stream().map(name -> name + "::text").toList();
-        // What was made for a column may have another type that takes the same values.
+        // The copied column may have a different type that accepts the same values.
         List<String> copies = columns.entrySet().stream().map(column -> there.containsKey(column.getKey()) ? column.getKey() + "::text::" + column.getValue() + "::text" : "NULL").toList();
         if (digest(source, table, values).equals(digest(copy, copied, copies))) {
             return "";
@@ -52,7 +55,7 @@ final class DatabaseDifference {
         }
     }
 
-    /** Types by the columns' quoted names. */
+    /** Maps quoted column names to types. */
     private static Map<String, String> columns(Connection database, String table) throws SQLException {
         Map<String, String> columns = new LinkedHashMap<>();
         try (Statement statement = database.createStatement(); ResultSet row = statement.executeQuery("SELECT quote_ident(attname), format_type(atttypid, atttypmod) FROM pg_attribute"
@@ -64,7 +67,7 @@ final class DatabaseDifference {
         return columns;
     }
 
-    /** By their first column, which all tables here have as their key, or a part of it. */
+    /** Groups the rows by their first column, which is the key, or part of it, in all tables of these tests. */
     private static Map<String, List<String>> rows(Connection database, String table, List<String> values) throws SQLException {
         Map<String, List<String>> rows = new LinkedHashMap<>();
         try (Statement statement = database.createStatement(); ResultSet row = statement.executeQuery("SELECT " + String.join(", ", values) + " FROM " + table + " ORDER BY 1, 2")) {

@@ -20,10 +20,13 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
 
 /**
- * Rows of about 100 bytes on their way from a table into a topic and back into a table, over one connection each: by the JDBC source and sink, as a capture's
- * snapshot and as its changes. Prints rows per second from when a fifth is there until all are, with the processor time that the platform's process needs for a
- * row, and how long a single change takes to its reader. {@code -Dmillrace.database.lanes=source,sink,snapshot,changes,delay} leaves out what is not named;
- * a sink has what a source wrote, and changes come after a snapshot. {@code -Dmillrace.database.ranges=2} has the source read ahead, as it does by default.
+ * Measures rows of about 100 bytes from a table into a topic and back into a table, over one connection each: the JDBC
+ * source and sink, a CDC snapshot and CDC streaming. Prints the throughput in rows/s (excluding the first fifth of the
+ * rows), the node's CPU time per row, and the latency from a single change to its consumer.
+ *
+ * <p>{@code -Dmillrace.database.lanes=source,sink,snapshot,changes,delay} selects the measurements; sink needs source,
+ * and changes runs after a snapshot. {@code -Dmillrace.database.ranges=2} lets the source read ahead, as it does by
+ * default.
  */
 @Tag(Suite.TIMING)
 class DatabaseThroughputIT {
@@ -31,7 +34,7 @@ class DatabaseThroughputIT {
     private static final int RANGES = Integer.getInteger("millrace.database.ranges", 0);
     private static final int SINGLE_CHANGES = 1_000;
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(10);
-    /** Whether the schema is to stand before every record, as it does by default, and not plain JSON. */
+    /** Whether every record carries its schema, which is the converter's default, instead of plain JSON. */
     static final boolean SCHEMAS = Boolean.getBoolean("millrace.database.schemas");
     static final String[] JSON = SCHEMAS ? new String[0]
             : Stream.of("key", "value").flatMap(what -> Stream.of("--set", what + ".converter=org.apache.kafka.connect.json.JsonConverter",
@@ -81,7 +84,7 @@ class DatabaseThroughputIT {
         millrace.send("DELETE", "/connectors/source-" + name, "");
     }
 
-    /** What no sink can exceed on this machine at this moment: the same rows, as a text that is ready, in one statement. */
+    /** Measures the current upper bound for a sink on this machine: one COPY of the same rows, already formatted. */
     private static void copy(Statement statement, RowMeter meter, String table) throws Exception {
         CopyManager server = statement.getConnection().unwrap(PGConnection.class).getCopyAPI();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
@@ -91,7 +94,7 @@ class DatabaseThroughputIT {
         long begin = System.nanoTime();
         long copied = server.copyIn("COPY " + table + " FROM STDIN", rows);
         meter.tell("a bare COPY, rows/s", copied * 1e9 / (System.nanoTime() - begin));
-        // Else the server would clean it up and write it out during the next measurement.
+        // Otherwise the server would vacuum and flush the table during the next measurement.
         statement.execute("DROP TABLE " + table);
         statement.execute("CHECKPOINT");
     }
