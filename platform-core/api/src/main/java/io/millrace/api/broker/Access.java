@@ -7,16 +7,17 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 
 /**
- * The broker's users and access rules, for other doors of the node, such as its REST interface. Thread-safe.
+ * Authentication and authorization against the broker's users and ACLs, for the node's other endpoints, such as the
+ * REST API. Thread-safe.
  */
 public interface Access {
 
     /**
-     * What somebody wants to do, in Kafka's words.
+     * An action to authorize, in the terms of Kafka's ACLs.
      *
-     * @param operation such as {@code DESCRIBE}
-     * @param type      of the resource, such as {@code CLUSTER}
-     * @param resource  its name; {@code kafka-cluster} of the cluster
+     * @param operation the ACL operation, such as {@code DESCRIBE}
+     * @param type      the resource type, such as {@code CLUSTER}
+     * @param resource  the resource name; {@code kafka-cluster} for the cluster
      */
     record Wish(String operation, String type, String resource) {
 
@@ -25,76 +26,81 @@ public interface Access {
         }
     }
 
-    /** Whether clients have to say who they are. If not, everybody may do everything. */
+    /** Whether the node is secured, so that clients must authenticate. An unsecured node allows everything. */
     boolean isClosed();
 
     /**
-     * Takes some milliseconds.
+     * Authenticates a user by password. Takes a few milliseconds.
      *
-     * @param host where the client is, for the audit log
-     * @return the principal, such as {@code User:ann}; empty if there is no such user or the password is wrong
+     * @param host the client's address, for the audit log
+     * @return the principal, such as {@code User:ann}; empty if the user does not exist or the password is wrong
      */
     Optional<String> logIn(String user, String password, String host);
 
     /**
-     * As above, with a token of the identity provider whose tokens Kafka clients log in with.
+     * Authenticates a user by an OAuth token from the identity provider that Kafka clients use.
      *
-     * @return empty if there is no such provider, or the token is not valid
+     * @return the principal; empty if no provider is configured or the token is invalid
      */
     Optional<String> logInByToken(String token, String host);
 
     /**
-     * Goes into the audit log. {@code User:ANONYMOUS} is allowed only what an ACL grants to that very name.
+     * Authorizes an action and records the decision in the audit log. {@code User:ANONYMOUS} is allowed only what an
+     * ACL grants to exactly that principal.
      *
-     * @param principal one of {@link #logIn}, {@code User:ANONYMOUS}, or {@code Platform:NAME} for what the platform does for whoever operates it
-     * @param request   what it is wanted for
+     * @param principal a result of {@link #logIn}, {@code User:ANONYMOUS}, or {@code Platform:NAME} when the platform
+     *                  acts for its operator
+     * @param request   the request that needs the permission
      */
     boolean allows(String principal, String host, Wish wish, String request);
 
-    /** Whether what the principal may do can depend on its address, because an ACL that applies to it names a host. */
+    /** Whether the principal's permissions depend on its address, because an ACL that applies to it names a host. */
     default boolean dependsOnHost(String principal) {
         return true;
     }
 
     /**
-     * For servers with this node's certificate; those who connect after the certificate changed get the new one.
+     * Returns a server TLS context with this node's certificate. New connections pick up a renewed certificate.
      *
-     * @throws IllegalStateException if there is no certificate that can be used, naming the configuration key and the mend
+     * @throws IllegalStateException if there is no usable certificate; the message names the setting and the fix
      */
     SSLContext encryption();
 
-    /** What is another one as soon as the user has another password, and tells nothing of it; empty if there is no such user. */
+    /**
+     * Returns a credential version: an opaque value that changes with the user's password and reveals nothing about
+     * it. Empty if the user does not exist.
+     */
     default String stamp(String user) {
         return "";
     }
 
-    /** Whether the other side of such a connection is a node of this cluster, which asks for what it has let its own client ask for. */
+    /** Whether the TLS peer is a node of this cluster. A node forwards only requests that it has authorized. */
     default boolean isNode(SSLSession session) {
         return false;
     }
 
-    /** Who can log in with a password. */
+    /** Returns the names of the users that have a password. */
     Set<String> users();
 
     /**
-     * Adds the user, or changes the password. Returns once that is durable.
+     * Creates the user or changes its password. Returns once the change is durable.
      *
-     * @throws IllegalArgumentException if the name or the password cannot be, with the reason
+     * @throws IllegalArgumentException if the name or the password is invalid
      */
     void user(String name, String password);
 
     /**
-     * Adds access rules that let a user do these things, from anywhere. Returns once they are durable.
+     * Creates ACLs that allow the user these actions from any host. Returns once they are durable.
      *
-     * @param wishes whose resources may end in a star, for all names that begin so
-     * @throws IllegalArgumentException if there are no rules here, or a name cannot be
+     * @param actions a resource name that ends in {@code *} is a prefix
+     * @throws IllegalArgumentException if ACLs are not enabled or a name is invalid
      */
     void allow(String user, List<Wish> wishes);
 
     /**
-     * Also deletes the ACLs that allow the user anything, so that the next user of that name does not inherit them.
+     * Deletes the user and its ALLOW ACLs, so that a later user of the same name does not inherit them.
      *
-     * @return whether there was such a user
+     * @return whether the user existed
      */
     boolean removeUser(String name);
 }

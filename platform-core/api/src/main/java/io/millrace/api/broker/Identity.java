@@ -1,15 +1,15 @@
 package io.millrace.api.broker;
 
 /**
- * Whom a client in this process works for, and where that caller is. The broker applies ACL hosts to that address
- * instead of the client's own, which is always the loopback address.
+ * The caller on whose behalf an in-process client acts. The broker matches ACL hosts against the caller's address,
+ * because the client's own is always the loopback address.
  *
  * @param principal as ACLs name it, such as {@code User:ann}
- * @param host      the caller's address, without spaces; empty if the client works for nobody outside the process
+ * @param host      the caller's address, without spaces; empty if there is no external caller
  */
 public record Identity(String principal, String host) {
 
-    /** No principal type begins with it, so a node that does not know this form grants nothing. */
+    /** No principal type starts with this, so a node that does not know the format grants nothing. */
     private static final String HOST_MARK = "@";
 
     public Identity {
@@ -26,7 +26,7 @@ public record Identity(String principal, String host) {
                 : new Identity(login, "");
     }
 
-    /** What to pass to {@link Broker#clientSettings}. */
+    /** Returns the encoded identity to pass to {@link Broker#clientSettings}. */
     public String login() {
         return host.isEmpty() ? principal : HOST_MARK + host + " " + principal;
     }

@@ -3,12 +3,12 @@ package io.millrace.api.broker;
 import java.util.Set;
 
 /**
- * The compacted topics that hold the platform's state. They are left out of plain topic lists and must not be deleted.
- * A {@link Broker} implements this where they have other names than {@link #BUILT_IN}.
+ * The compacted internal topics that hold the platform's state. Plain topic lists omit them, and they must not be
+ * deleted. A {@link Broker} implements this interface if its names differ from {@link #BUILT_IN}.
  */
 public interface PlatformTopics {
 
-    /** Their names on the built-in broker. */
+    /** The topic names on the built-in broker. */
     Set<String> BUILT_IN = Set.of("connect-configs", "connect-offsets", "connect-status");
 
     Set<String> platformTopics();

@@ -6,75 +6,77 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The cluster of this node, which may be of one node. Registered as a service together with the broker. Thread-safe.
+ * This node's view of its cluster: membership, a replicated key-value store, and leader election for cluster-wide
+ * roles ("duties"). Registered as a service together with the broker, also on a single node. Thread-safe.
  *
- * <p>A node that is alone keeps no values: who has something to share does so when {@link #isShared} becomes true, which {@link #onChange} tells.
+ * <p>A single node stores no values. Callers publish theirs when {@link #isShared} becomes true, which
+ * {@link #onChange} reports.
  */
 public interface Cluster {
 
-    /** Whether there are, or were, other nodes. Never becomes false again. */
+    /** Whether the cluster has, or ever had, more than one node. Once true, it stays true. */
     boolean isShared();
 
-    /** This one among them, by id. */
+    /** Returns all nodes, including this one, ordered by id. */
     List<ClusterNode> nodes();
 
     /**
-     * What all nodes have under that kind, by name. The arrays are not to be changed.
+     * Returns the replicated values of one kind, by name. Callers must not modify the arrays.
      *
-     * @param kind such as {@code job}; whoever uses it knows what the values mean
+     * @param kind a namespace such as {@code job}; its owner defines the format of the values
      */
     Map<String, byte[]> values(String kind);
 
     /**
-     * Sets a value; blocks until all nodes have agreed and this one sees it.
+     * Sets a replicated value. Blocks until the change is committed and visible on this node.
      *
      * @param value at most 1 MB; null removes it
-     * @throws RuntimeException if it is unknown whether it is or will be there: too few nodes are
-     * @throws IllegalStateException if this node is alone
+     * @throws RuntimeException if the outcome is unknown because there is no quorum
+     * @throws IllegalStateException on a single node
      */
     void put(String kind, String name, byte[] value);
 
     /**
-     * Whether this node is the one that does what is to be done once in the cluster. A duty stays where it is as long as its node is there; when that dies,
-     * another node has it within seconds. A node that is cut off from the others has none. Who asks for the first time may be told no, and then is told of
-     * the change.
+     * Whether this node is the leader for a cluster-wide role. A role stays on its node while that node is live, and
+     * fails over within seconds. A node that is partitioned from the others holds no role. The first call for a role
+     * may return false; {@link #onChange} then reports the election.
      *
-     * @param duty such as {@code connect}
+     * @param duty the role, such as {@code connect}
      */
     boolean has(String duty);
 
-    /** The node that has the duty; null as long as nobody has. */
+    /** Returns the leader for the role; null while there is none. */
     ClusterNode holder(String duty);
 
-    /** Those that somebody has asked for. */
+    /** Returns the roles that have been requested. */
     default Set<String> duties() {
         return Set.of();
     }
 
-    /** How the nodes divide the tasks of connectors; empty if all of them run on the node that has the duty. */
+    /** Returns the assignment of connector tasks to nodes; empty if all tasks run on the leader. */
     default Optional<SharedWork> sharedWork() {
         return Optional.empty();
     }
 
-    /** Looks at every partition. */
+    /** Returns a replication summary. Scans every partition. */
     default Replication replication() {
         return Replication.UNKNOWN;
     }
 
-    /** The first so many of the partitions that {@link Replication#lacking} counts, by topic and number. */
+    /** Returns up to {@code limit} under-replicated partitions, ordered by topic and partition. */
     default List<Lagging> lagging(int most) {
         return List.of();
     }
 
     /**
-     * Has {@code changed} run after each change of what this interface tells; changes that come at once may be told once. Called by one thread, which
-     * others wait for, too.
+     * Registers a listener that runs after any state of this interface changes. Changes may be coalesced. All
+     * listeners share one thread, so a slow listener delays the others.
      *
-     * @return to be closed by who does not want to know any more
+     * @return a handle that unregisters the listener
      */
     Subscription onChange(Runnable changed);
 
-    /** Ends with {@link #close}, which never fails. */
+    /** A listener registration. {@link #close} never fails. */
     interface Subscription extends AutoCloseable {
         @Override
         void close();

@@ -3,10 +3,10 @@ package io.millrace.api.cluster;
 import java.util.List;
 
 /**
- * A partition of which not every replica is in sync. Immutable.
+ * An under-replicated partition. Immutable.
  *
- * @param leader the node's id; negative if there is none
- * @param behind ids of the nodes whose replicas are not in sync: they are gone, or still copy
+ * @param leader the leader's node id; negative if there is no leader
+ * @param behind the node ids of the replicas outside the ISR, which are offline or still catching up
  */
 public record Lagging(String topic, int partition, int leader, List<Integer> behind) {
 

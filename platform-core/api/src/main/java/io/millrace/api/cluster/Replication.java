@@ -4,13 +4,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How the partitions of a cluster are spread over its nodes, and whether their replicas are there. Immutable.
+ * A summary of partition leadership and replica health in a cluster. Immutable.
  *
- * @param partitions how many there are
- * @param leads      how many each node leads, by its id; those that lead none may be missing
- * @param lacking    partitions of which at least one replica is not in sync: it is gone, or still copies
- * @param leaderless partitions that nobody can read or write
- * @param awaited    nodes that have what the leaderless ones held: they get a leader when these come back
+ * @param partitions the total number of partitions
+ * @param leads      the leader count by node id; nodes that lead no partition may be absent
+ * @param lacking    the number of under-replicated partitions
+ * @param leaderless the number of offline partitions
+ * @param awaited    the nodes that hold the data of the offline partitions, which get a leader when these return
  */
 public record Replication(int partitions, Map<Integer, Integer> leads, int lacking, int leaderless, Set<Integer> awaited) {
 

@@ -4,27 +4,29 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Work in parts that nodes do side by side, each part on one node at a time. The node that has the duty says what parts there are; every node does those that
- * it is given. {@link Cluster#onChange} tells of changes. Thread-safe; nothing blocks.
+ * Assigns tasks ("parts") to nodes, each task to one node at a time. The leader declares the tasks, and every node runs
+ * those assigned to it. {@link Cluster#onChange} reports changes. Thread-safe and non-blocking.
  */
 public interface SharedWork {
 
     /**
-     * @param work    what it is a part of
-     * @param version of the work: a part of one version is begun when nobody does a part of another one any more
-     * @param number  from 0
+     * One task.
+     *
+     * @param work    the name of the work that the task belongs to, such as a connector
+     * @param version the work's generation; a task starts only after all tasks of other generations have stopped
+     * @param number  the task number, from 0
      */
     record Part(String work, long version, int number) {}
 
-    /** Says what there is to do. Of account on the node that has the duty only, and until it is called there, everybody goes on with what they do. */
+    /** Declares the tasks to run. Only the leader's call counts; until then all nodes keep their current tasks. */
     void plan(Set<Part> parts);
 
-    /** What this node is to do now; empty as long as it does not reach the others. */
+    /** Returns this node's current assignment; empty while it cannot reach the other nodes. */
     Set<Part> own();
 
-    /** Tells what this node does. No other node begins a part that this one has been given before it is told here that it has ended. */
+    /** Reports the tasks running on this node. A revoked task starts elsewhere only after it is absent here. */
     void does(Set<Part> parts);
 
-    /** The node that each part is given to, by id. Known to the node that has the duty. */
+    /** Returns the node id that each task is assigned to. Only the leader knows the full assignment. */
     Map<Part, Integer> places();
 }

@@ -1,4 +1,4 @@
-/** What the nodes of a cluster know together, and which of them does what is to be done once. */
+/** Cluster membership, replicated values and leader election for cluster-wide roles. */
 @Export
 @Version("0.2.0")
 package io.millrace.api.cluster;

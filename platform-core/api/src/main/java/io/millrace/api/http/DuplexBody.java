@@ -12,7 +12,7 @@ public interface DuplexBody {
 
     /**
      * Sends the status and headers. The resource writes the whole response before it returns from
-     * {@link HttpResource#handle}; the answer that it returns is then not sent.
+     * {@link HttpResource#handle}; the {@link HttpAnswer} that it returns is then ignored.
      *
      * @return the response body, which the server closes; {@code flush} sends what has been written
      */

@@ -3,10 +3,10 @@ package io.millrace.api.http;
 import java.time.Duration;
 import java.util.Map;
 
-/** The REST interfaces of the other nodes of the cluster, for resources whose answer is in several of them. A service; thread-safe. */
+/** Scatter-gather requests to the REST APIs of the cluster's other nodes. An OSGi service. Thread-safe. */
 public interface OtherNodes {
 
-    /** Whether another node has sent the call, which is then to be answered for this node alone. */
+    /** Whether the request came from another node. The response must then cover this node only. */
     static boolean isAsked(HttpCall call) {
         return call.headers().containsKey("millrace-node");
     }
@@ -15,12 +15,12 @@ public interface OtherNodes {
     int self();
 
     /**
-     * Has all other nodes that are there answer at the same time.
+     * Sends a request to all other live nodes concurrently.
      *
      * @param target  path and query, encoded
-     * @param headers of the call that this is for, names in lower case: whoever sent it needs the rights at those nodes, too
-     * @param limit   for each answer
-     * @return the answers by the nodes' ids, errors included; those of nodes that do not answer are missing
+     * @param headers the original request's headers, names in lower case; every node authorizes the original caller
+     * @param timeout the timeout for each response
+     * @return the responses by node id, including errors; nodes that do not respond are absent
      */
     Map<Integer, HttpAnswer> ask(String method, String target, Map<String, String> headers, Duration limit) throws InterruptedException;
 }

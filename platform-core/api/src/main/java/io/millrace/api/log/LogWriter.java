@@ -7,95 +7,100 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes record batches in the broker's process as a client's transactional producer does (KIP-98, KIP-890), under one transactional id, and without a socket
- * where this node leads the partition. Validation, durability and fencing are a client's: {@code acks=all}, idempotent, and partitions join the transaction by
- * being written to.
+ * An in-process transactional producer (KIP-98, KIP-890) for one transactional id. It bypasses the socket for
+ * partitions that this node leads. Validation, durability and fencing are the same as for a client: writes are
+ * idempotent with {@code acks=all}, and the first write to a partition adds it to the transaction.
  *
- * <p>Batches of a partition are stored in the order of the calls, and their futures complete in that order, on a thread of the writer, so what depends on them
- * has to be quick. Whoever needs something to be done first awaits it. What is refused completes with a {@link RefusedWriteException}. Thread-safe.
+ * <p>Batches of one partition are stored in call order. Their futures complete in the same order on a writer thread, so
+ * callbacks must be fast. If one operation must precede another, the caller waits for its future. A rejected operation
+ * completes with a {@link RefusedWriteException}. Thread-safe.
  */
 public interface LogWriter extends AutoCloseable {
 
     /**
-     * Who writes.
+     * The producer id and epoch.
      *
-     * @param epoch rises with each transaction, and then sequences begin with 0 again
+     * @param epoch bumped with each transaction, which resets the sequence numbers to 0
      */
     record Producer(long id, short epoch) {}
 
     /**
-     * What is to be appended to a partition.
+     * A record batch to append to a partition.
      *
-     * @param records one whole batch in Kafka's format of magic 2, transactional, with the producer's id, epoch and sequence, and base offset 0. In an array
-     *                of its own; the writer changes it, and nobody else until the future completes.
+     * @param records one complete transactional batch (magic 2) with the producer id, epoch and sequence, and base
+     *                offset 0. It needs its own array, which the writer owns and modifies until the future completes.
      */
     record Batch(String topic, int partition, ByteBuffer records) {}
 
     /**
-     * What became of a batch.
+     * The result of appending a batch.
      *
-     * @param error         Kafka's error code; 0 if it is appended, and durable
-     * @param message       what was wrong, or null
-     * @param baseOffset    of its first record; -1 after an error
-     * @param logAppendTime in milliseconds; -1 unless the topic stamps records itself
+     * @param error         Kafka's error code; 0 if the batch is appended and durable
+     * @param message       the error message, or null
+     * @param baseOffset    the offset of the first record; -1 after an error
+     * @param logAppendTime in milliseconds; -1 unless the topic uses {@code LogAppendTime}
      */
     record Appended(short error, String message, long baseOffset, long logAppendTime) {}
 
     /**
-     * Who commits offsets of a group. A group whose members are not known is committed to with an empty member id and generation -1.
+     * The consumer group metadata for an offset commit. A commit from outside the group uses an empty member id and
+     * generation -1.
      *
-     * @param instance the static member's id
+     * @param instance the {@code group.instance.id} of a static member
      */
     record Committer(String group, String member, int generation, Optional<String> instance) {}
 
     /**
-     * A group's position in a partition.
+     * An offset to commit for a partition.
      *
-     * @param leaderEpoch of the last record before it; -1 if not known
+     * @param leaderEpoch the leader epoch of the last consumed record; -1 if unknown
      */
     record Position(String topic, int partition, long offset, int leaderEpoch, String metadata) {}
 
     /**
-     * What one has to know of a topic to write to it.
+     * The topic metadata that a producer needs.
      *
-     * @param maxBatchBytes of a batch that it takes
+     * @param maxBatchBytes the size of the largest batch that the topic accepts
      */
     record Topic(int partitions, int maxBatchBytes) {}
 
-    /** The topic as it is now, at once; empty if there is none. */
+    /** Returns the topic's current metadata without blocking; empty if the topic does not exist. */
     Optional<Topic> topic(String name);
 
-    /** Has a topic created that does not exist, if asking for it does so ({@code auto.create.topics.enable}). */
+    /** Creates a missing topic if {@code auto.create.topics.enable} allows it. */
     CompletableFuture<Void> create(String topic);
 
     /**
-     * Ends what an earlier producer of the transactional id left open, and fences it.
+     * Fences the previous producer of the transactional id and ends its open transaction (InitProducerId).
      *
-     * @param timeout after which the broker aborts a transaction that is not ended
+     * @param timeout the transaction timeout, after which the broker aborts an open transaction
      */
     CompletableFuture<Producer> open(Duration timeout);
 
     /**
-     * Appends batches to different partitions. Blocks while some megabytes are not answered yet.
+     * Appends batches to different partitions. Blocks while a few megabytes are in flight.
      *
-     * @param patience for how long it blocks at most, and for how long a batch is tried again whose error passes, such as that of a full disk or of a
-     *                 partition without a leader; what comes later for the partition waits meanwhile
-     * @return one answer for each batch, in their order; the future itself fails only if nothing was done
+     * @param timeout limits both the blocking and the retries after a retriable error, such as a full disk or a
+     *                missing leader; later batches for the partition wait during the retries
+     * @return one result per batch, in order; the future itself fails only if nothing was written
      */
     CompletableFuture<List<Appended>> append(List<Batch> batches, Duration patience) throws InterruptedException;
 
-    /** Offsets of a group take effect when the transaction commits. */
+    /** Adds a group's offsets to the transaction (TxnOffsetCommit). They take effect when it commits. */
     CompletableFuture<Void> commit(Producer producer, Committer committer, List<Position> positions);
 
     /**
-     * Ends the transaction. Readers of committed records see all of it when the future completes.
+     * Ends the transaction. After a commit, {@code read_committed} consumers see all of it once the future completes.
      *
-     * @param commit whether it counts; what was appended must have been answered
-     * @return who writes the next transaction
+     * @param commit true to commit, false to abort; all appends must have completed
+     * @return the producer id and epoch for the next transaction
      */
     CompletableFuture<Producer> end(Producer producer, boolean commit);
 
-    /** At once: whoever waits is told. What is left open is ended by the next producer of the id, or by the transaction's timeout. */
+    /**
+     * Closes immediately and fails pending operations. The next producer of the transactional id, or the transaction
+     * timeout, ends an open transaction.
+     */
     @Override
     void close();
 }

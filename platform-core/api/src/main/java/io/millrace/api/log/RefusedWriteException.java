@@ -1,6 +1,6 @@
 package io.millrace.api.log;
 
-/** A {@link LogWriter} did not do what it was asked. */
+/** A {@link LogWriter} rejected an operation. */
 public final class RefusedWriteException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public final class RefusedWriteException extends RuntimeException {
         this.errorCode = errorCode;
     }
 
-    /** Kafka's, as a client would be told. */
+    /** Returns the Kafka error code that a client would receive. */
     public short errorCode() {
         return errorCode;
     }

@@ -8,13 +8,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds a port that a server can listen on later. A port that the system chooses is free for a moment only: it is one of those that outgoing connections
- * get, so that any client may have it before the server does, also while the server restarts. These are below them.
+ * Finds a port that a server can bind later. A port chosen by the OS is ephemeral: an outgoing connection can take it
+ * before the server binds it, or while the server restarts. This class picks ports below the ephemeral range.
  */
 public final class FreePort {
 
     private static final int FIRST = 15_000;
-    /** Outgoing connections begin at 32768 on Linux, and at 49152 elsewhere. */
+    /** The ephemeral range starts at 32768 on Linux and at 49152 elsewhere. */
     private static final int END = 32_768;
 
     private static final AtomicInteger NEXT = new AtomicInteger(ThreadLocalRandom.current().nextInt(END - FIRST));
@@ -22,21 +22,21 @@ public final class FreePort {
     private FreePort() {}
 
     /**
-     * Returns another port each time, so that several servers can be told theirs before any of them listens. Thread-safe.
+     * Returns a different port on each call, so several servers can be configured before any binds. Thread-safe.
      *
-     * @return a port that nobody listens on at 127.0.0.1
-     * @throws IOException if there is none
+     * @return a port that is free on 127.0.0.1
+     * @throws IOException if no port is free
      */
     public static int find() throws IOException {
         return find(1);
     }
 
     /**
-     * As {@link #find()}, with free ports behind it.
+     * Like {@link #find()}, for a range of consecutive ports.
      *
-     * @param ports how many there are in all
-     * @return the first one
-     * @throws IOException if there are not so many in a row
+     * @param ports the size of the range
+     * @return the first port of the range
+     * @throws IOException if no such range is free
      */
     public static int find(int ports) throws IOException {
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
@@ -52,7 +52,7 @@ public final class FreePort {
     private static boolean areFree(InetAddress loopback, int first, int ports) throws IOException {
         for (int port = first; port < first + ports; port++) {
             try (ServerSocket _ = new ServerSocket(port, 1, loopback)) {
-                // Free; the next one.
+                // The port is free.
             } catch (BindException taken) {
                 return false;
             }

@@ -1,4 +1,4 @@
-/** Ports of this machine for servers that have to know theirs before they listen. */
+/** Free local ports for servers that must know their port before they bind it. */
 @Export
 @Version("0.1.0")
 package io.millrace.api.port;

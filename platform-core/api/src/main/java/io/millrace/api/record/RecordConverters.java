@@ -5,59 +5,69 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads and writes keys and values by the converters of plugins, as connectors do, for whoever shows records. A service that is there while connectors can run.
- * Calls run plugin code, which may ask a schema registry, and return within some seconds. Thread-safe.
+ * Deserializes and serializes record keys and values with the plugins' Connect converters, for tools that display
+ * records. An OSGi service that is registered while connectors can run. Calls run plugin code, which may contact a
+ * schema registry, and return within a few seconds. Thread-safe.
  */
 public interface RecordConverters {
 
-    /** Keys and values have converters of their own. */
+    /** Keys and values have separate converters. */
     enum Part { KEY, VALUE }
 
     /**
-     * A converter as it is used somewhere.
+     * A converter with its settings.
      *
-     * @param name     of its class, in full or as connectors may shorten it
-     * @param settings without the prefix that they have in a connector's configuration, with variables in the place of secrets
-     * @param origin   who uses it so, such as {@code connector orders}; empty if nobody does
+     * @param name     the class name, or an alias that connectors accept
+     * @param settings without their prefix in the connector configuration; secrets remain as variables
+     * @param origin   the source of the settings, such as {@code connector orders}; empty if the converter is unused
      */
     record Choice(String name, Map<String, String> settings, String origin) {}
 
-    /** @param headers of the record by their names; some converters keep the number of the schema there */
+    /** @param headers the record headers by name; some converters store the schema id there */
     record Content(byte[] bytes, Map<String, byte[]> headers) {}
 
-    /** @param json null if it cannot be read; then {@code problem} says why and is empty otherwise */
+    /** @param json null if deserialization failed; {@code problem} then has the reason, and is empty otherwise */
     record Reading(byte[] json, String problem) {}
 
-    /** @param content null if it cannot be written; then {@code problem} says why and is empty otherwise */
+    /** @param content null if serialization failed; {@code problem} then has the reason, and is empty otherwise */
     record Writing(Content content, String problem) {}
 
-    /** The classes of all converters that are here. */
+    /** Returns the class names of all installed converters. */
     List<String> names();
 
-    /** The plugin's converter that a connector of this topic uses, or the node for all; empty if that is none or one of those whose bytes are read without it. */
+    /**
+     * Returns the plugin converter that a connector of this topic uses, or else the node's default. Empty if there is
+     * none, or if its output is readable without it.
+     */
     Optional<Choice> used(String topic, Part part);
 
-    /** That converter with the settings that a connector or the node has for it, and none if nobody uses it. */
+    /** Returns the converter with the settings of a connector or the node; without settings if it is unused. */
     Choice named(String name, Part part);
 
     /**
-     * @return as many as there are contents, in their order
-     * @throws IllegalArgumentException if there is no such converter or its settings are wrong
+     * Deserializes keys or values to JSON.
+     *
+     * @return one result per content, in order
+     * @throws IllegalArgumentException if the converter does not exist or its settings are invalid
      */
     List<Reading> read(String topic, Part part, Choice by, List<Content> contents) throws InterruptedException;
 
     /**
-     * @param json each of the form that {@link #read} gives, or an object with {@code schema} and {@code payload} as Kafka's own converter has it
-     * @param like whose schema the first one gets unless it brings one, as the others get that of the one before; null if there is none
-     * @return bytes, and the headers that belong to them, up to the first that the schema does not allow, that one included
-     * @throws IllegalArgumentException for the reasons of {@link #read}
+     * Serializes JSON to keys or values.
+     *
+     * @param json     each in the format that {@link #read} returns, or a JsonConverter envelope with {@code schema}
+     *                 and {@code payload}
+     * @param template supplies the schema of the first item unless that has its own; later items default to the schema
+     *                 of the previous one. Null if there is none.
+     * @return the bytes and headers of each item, up to and including the first that violates the schema
+     * @throws IllegalArgumentException in the same cases as {@link #read}
      */
     List<Writing> write(String topic, Part part, Choice by, List<byte[]> json, Content like) throws InterruptedException;
 
     /**
-     * The same for a single one.
+     * Serializes a single key or value.
      *
-     * @throws IllegalArgumentException also if the schema does not allow it
+     * @throws IllegalArgumentException also if it violates the schema
      */
     default Content write(String topic, Part part, Choice by, byte[] json, Content like) throws InterruptedException {
         Writing written = write(topic, part, by, List.of(json), like).getFirst();

@@ -1,4 +1,4 @@
-/** What keys and values of records are by the converters of plugins. */
+/** Access to the plugins' converters for reading and writing record keys and values. */
 @Export
 @Version("0.2.0")
 package io.millrace.api.record;

@@ -17,8 +17,8 @@ class FreePortTest {
         for (int i = 0; i < 100; i++) {
             found.add(FreePort.find());
         }
-        assertThat(found).as("each once").hasSize(100);
-        // The system chooses the ports of connections as it does those of listeners that leave it to it.
+        assertThat(found).as("no duplicates").hasSize(100);
+        // The OS takes ports for outgoing connections and for listeners on port 0 from the same range.
         for (int i = 0; i < 200; i++) {
             try (ServerSocket chosen = new ServerSocket(0, 1, loopback)) {
                 assertThat(found).allMatch(port -> port < 32_768).doesNotContain(chosen.getLocalPort());
@@ -36,7 +36,7 @@ class FreePortTest {
                 before = port;
                 port = FreePort.find();
             }
-            // It has begun from the first again, and comes to the one that is taken.
+            // The search has wrapped around and now reaches the port in use.
             while (port < taken) {
                 port = FreePort.find();
             }
