@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the kernel does as soon as its node is one of several: it tells the others where its REST interface is, watches who is there, and has the
- * plugins that they have.
+ * The kernel's cluster tasks, which start once the node has peers: publishes the node's REST address, tracks offline
+ * nodes, and synchronizes plugins.
  */
 final class Membership implements AutoCloseable {
 
@@ -40,7 +40,7 @@ final class Membership implements AutoCloseable {
     private Thread thread;
     private volatile SharedPlugins shared;
 
-    /** @param properties of the services that are registered */
+    /** @param properties the properties of the OSGi services that this class registers */
     Membership(BundleContext context, Cluster cluster, HttpListener http, LivePlugins plugins, StatusResource status,
             Dictionary<String, ?> properties) {
         this.context = context;
@@ -55,7 +55,7 @@ final class Membership implements AutoCloseable {
 
     private synchronized void changed(Cluster cluster) {
         if (thread == null && cluster.isShared()) {
-            thread = Thread.ofPlatform().name("cluster member").daemon().start(this::follow);
+            thread = Thread.ofPlatform().name("cluster-membership").daemon().start(this::follow);
         }
         news.release();
         SharedPlugins told = shared;
@@ -85,11 +85,11 @@ final class Membership implements AutoCloseable {
         } catch (InterruptedException | IllegalStateException stopping) {
             LOG.debug("the kernel is stopping", stopping);
         } catch (PluginException e) {
-            LOG.error("this node does not get the plugins of the others: {}", e.getMessage());
+            LOG.error("cannot synchronize plugins with the other nodes: {}", e.getMessage());
         }
     }
 
-    /** @return whether the others know who is gone, and where this node's REST interface is */
+    /** @return whether the offline nodes and this node's REST address are published */
     private boolean tell(ClusterStatus nodes) {
         Cluster cluster = neighbours.cluster();
         int self = neighbours.self();
@@ -107,7 +107,7 @@ final class Membership implements AutoCloseable {
             }
             return true;
         } catch (RuntimeException later) {
-            LOG.warn("the other nodes cannot be told yet who is gone and where the REST interface is: {}", later.getMessage());
+            LOG.warn("cannot publish the REST address and the offline nodes to the cluster, will retry: {}", later.getMessage());
             return false;
         }
     }

@@ -129,7 +129,7 @@ class KernelBundleIT {
         HttpResponse<String> refused = send("PUT", base + "/plugins/greeter?filename=g.jar",
                 PluginJar.bundle("greeter", "1.2.0").header("Import-Package", "org.absent").writeTo(temp.resolve("bad.jar")));
         assertThat(refused.statusCode()).isEqualTo(400);
-        assertThat(JSON.readTree(refused.body()).path("message").asText()).contains("needs package org.absent, which nobody offers");
+        assertThat(JSON.readTree(refused.body()).path("message").asText()).contains("needs package org.absent, which no bundle exports");
         assertThat(send("POST", base + "/plugins?filename=..%2Fx.jar", temp.resolve("g.jar")).statusCode()).isEqualTo(400);
         assertThat(send("PATCH", base + "/plugins", null).statusCode()).isEqualTo(405);
 

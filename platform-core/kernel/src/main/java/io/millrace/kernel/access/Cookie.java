@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The cookie by which a browser keeps its session. No script reads it, and no page of others has it sent.
+ * The browser's session cookie. Scripts cannot read it (HttpOnly), and cross-site requests omit it (SameSite).
  *
- * @param name      of its own for each node: browsers have the same cookies for all ports of a host
- * @param encrypted whether it may not leave the browser in the clear
+ * @param name      unique per node, because browsers share cookies among all ports of a host
+ * @param encrypted whether the browser may send it over TLS only
  */
 record Cookie(String name, boolean encrypted) {
 

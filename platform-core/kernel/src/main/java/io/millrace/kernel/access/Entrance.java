@@ -25,26 +25,27 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLSession;
 
 /**
- * What a request passes before it is answered. Clients log in by name and password, or with a token; browsers once, for a session. Whoever can read the data folder may do everything with it anyhow, so the
- * command line finds a secret there. Thread-safe.
+ * Authenticates and authorizes REST requests. Clients send a password or a token; browsers log in once and get a
+ * session. The command line uses a secret from the data directory, since access to that directory already gives full
+ * control. Thread-safe.
  */
 public final class Entrance {
 
-    /** For everybody. */
+    /** Allows every request. */
     public static final Entrance OPEN = new Entrance(null, "", null, null);
 
     private static final String SECRET_FILE = "rest.secret";
     private static final String USER = "User:";
     private static final String ANONYMOUS = USER + "ANONYMOUS";
-    /** Who reads the secret file. */
+    /** The principal of a client that presents the secret file. */
     private static final String OPERATOR = "Platform:operator";
     private static final String NODE = "Platform:node";
     private static final String BASIC = "basic ";
     private static final String BEARER = "bearer ";
-    /** Whoever guesses passwords waits as long for each. */
+    /** Slows down password guessing. */
     private static final long AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Null if everybody may do everything. */
+    /** Null on an unsecured node. */
     private final Access access;
     private final String secret;
     /** Guarded by itself. */
@@ -60,9 +61,9 @@ public final class Entrance {
 
     /**
      * @param access      null without a broker
-     * @param run         folder of what is about the running process
-     * @param isEncrypted whether clients reach it by TLS only
-     * @param idle        after which a browser's session ends
+     * @param run         the directory for the running process's files
+     * @param isEncrypted whether clients connect over TLS only
+     * @param idle        the idle timeout of a browser session
      */
     public static Entrance of(Access access, Path run, boolean isEncrypted, Duration idle) throws IOException {
         Path file = run.resolve(SECRET_FILE);
@@ -86,12 +87,12 @@ public final class Entrance {
         return access != null;
     }
 
-    /** Whether it is another node that asks. @param session of an encrypted connection */
+    /** Whether the TLS peer is another node of the cluster. */
     public boolean isNode(SSLSession session) {
         return access != null && access.isNode(session);
     }
 
-    /** What another node asks for, it has let its own client ask for: that is told here, and not refused. Parameters as below. */
+    /** Audits another node's request and never denies it: that node has authorized it. See {@link #authorize}. */
     public void admitNode(String method, List<String> path, Map<String, List<String>> query, String host) {
         Access.Wish wish = RouteRights.of(method, path, query).wish();
         if (wish != null) {
@@ -104,8 +105,8 @@ public final class Entrance {
      * @param path    decoded segments
      * @param headers names in lower case
      * @param host    the client's address
-     * @return who it is, as access rules have it; empty where nobody has to log in
-     * @throws HttpError unless the client may do that
+     * @return the principal; empty on an unsecured node
+     * @throws HttpError if authentication or authorization fails
      */
     public Optional<String> check(String method, List<String> path, Map<String, List<String>> query, Map<String, String> headers, String host) {
         if (access == null) {
@@ -117,11 +118,11 @@ public final class Entrance {
         }
         String principal = principal(method, headers, host);
         String request = method + " /" + String.join("/", path);
-        // The page is for whoever has logged in; programs are told something else there.
+        // Any authenticated user may load the console at "/"; API clients get a different response there.
         boolean isOwn = right == Right.OWN || path.isEmpty() && headers.getOrDefault("accept", "").contains("text/html");
         if (isOwn ? principal.equals(ANONYMOUS) : !access.allows(principal, host, right.wish(), request)) {
-            throw principal.equals(ANONYMOUS) ? new HttpError(401, "log in to " + request + ": send a name and password (HTTP Basic)")
-                    : new HttpError(403, principal + " may not " + request + "; that takes the right " + right.spelled() + " on the cluster");
+            throw principal.equals(ANONYMOUS) ? new HttpError(401, request + " requires authentication; send a user name and password (HTTP Basic)")
+                    : new HttpError(403, principal + " may not " + request + "; it requires the " + right.spelled() + " permission on the cluster");
         }
         return Optional.of(principal);
     }
@@ -130,9 +131,9 @@ public final class Entrance {
         String authorization = headers.get("authorization");
         if (authorization == null) {
             Optional<String> user = user(headers);
-            // Browsers say where a change comes from, and whoever has the request sent has looked whether that is here.
+            // CSRF protection: browsers send the origin of a modifying request, and the listener has already checked it.
             if (user.isPresent() && !method.equals("GET") && !headers.containsKey("origin") && !"same-origin".equals(headers.get("sec-fetch-site"))) {
-                throw new HttpError(403, "a session is for the console's page, and this request does not say that it comes from there; send a name and password (HTTP Basic)");
+                throw new HttpError(403, "the session cookie is valid only for the web console, and this request has no Origin header; send a user name and password (HTTP Basic)");
             }
             return user.map(name -> USER + name).orElse(ANONYMOUS);
         }
@@ -142,14 +143,14 @@ public final class Entrance {
                     : access.logInByToken(token, host).orElseThrow(() -> refused("the token is not valid"));
         }
         if (!startsWith(authorization, BASIC)) {
-            throw refused("clients log in by name and password (HTTP Basic), or with a token (Bearer)");
+            throw refused("unsupported authentication scheme; send a user name and password (HTTP Basic) or a token (Bearer)");
         }
         String[] login = decoded(authorization.substring(BASIC.length()).strip()).split(":", 2);
         Optional<String> principal = login.length < 2 ? Optional.empty() : access.logIn(login[0], login[1], host);
-        return principal.orElseThrow(() -> refused("the name or the password is wrong"));
+        return principal.orElseThrow(() -> refused("wrong user name or password"));
     }
 
-    /** Who has logged in with that browser, if the password is still the same. */
+    /** Returns the session's user, unless the password has changed since the login. */
     Optional<String> user(Map<String, String> headers) {
         return access == null ? Optional.empty() : cookie.read(headers).flatMap(this::session)
                 .filter(session -> session.stamp().equals(access.stamp(session.user()))).map(Session::user);
@@ -161,18 +162,21 @@ public final class Entrance {
         }
     }
 
-    /** @return headers that give the browser its session. @throws HttpError if the password is wrong */
+    /**
+     * @return the headers that set the session cookie
+     * @throws HttpError if the password is wrong
+     */
     Map<String, String> beginSession(String user, String password, String host) {
         String stamp = access.stamp(user);
         if (access.logIn(user, password, host).isEmpty()) {
-            throw refused("the name or the password is wrong");
+            throw refused("wrong user name or password");
         }
         synchronized (sessions) {
             return cookie.set(sessions.begin(user, stamp, System.nanoTime()));
         }
     }
 
-    /** @return headers that take it away again */
+    /** @return the headers that clear the session cookie */
     Map<String, String> endSession(Map<String, String> headers) {
         if (access == null) {
             return Map.of();
@@ -191,7 +195,7 @@ public final class Entrance {
         try {
             return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
-            throw refused("the header Authorization is no HTTP Basic: '" + BASIC.strip() + "', a space, and NAME:PASSWORD in Base64");
+            throw refused("malformed Authorization header; HTTP Basic needs '" + BASIC.strip() + "', a space, and NAME:PASSWORD in Base64");
         }
     }
 

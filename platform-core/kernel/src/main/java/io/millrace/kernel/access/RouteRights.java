@@ -7,22 +7,22 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The right that each route of the REST interface takes. What is not in the table is for administrators. Pure. */
+/** The permission that each REST route requires. Unlisted routes are for administrators only. Pure. */
 public final class RouteRights {
 
-    /** By what access rules say of the cluster. */
+    /** A permission level, mapped to an ACL operation on the cluster resource. */
     public enum Right {
-        /** For everybody, without a login. */
+        /** Needs no authentication. */
         NONE(null),
-        /** To do what each may do as a Kafka client: the broker looks at every request. */
+        /** Any authenticated user. The route acts as that user's Kafka client, so the broker authorizes each request. */
         OWN(null),
-        /** To see how everything is. */
+        /** Read status and metrics. */
         LOOK("DESCRIBE"),
-        /** To see configurations, in which there may be passwords, and what records were about that failed. */
+        /** Read configurations, which may contain passwords, and details of failed records. */
         CONFIGURATIONS("DESCRIBE_CONFIGS"),
-        /** To make, change and stop connectors and jobs, which may work with all topics. */
+        /** Create, change and stop connectors and jobs, which can access all topics. */
         OPERATE("ALTER_CONFIGS"),
-        /** To bring code, to make users. */
+        /** Install code and manage users. */
         ADMINISTER("ALTER");
 
         private final String operation;
@@ -31,20 +31,20 @@ public final class RouteRights {
             this.operation = operation;
         }
 
-        /** As Kafka's tools spell it, such as DescribeConfigs. */
+        /** Returns the operation as Kafka's tools spell it, such as DescribeConfigs. */
         String spelled() {
             return Stream.of(operation.split("_")).map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT)).collect(Collectors.joining());
         }
 
-        /** @return null if there is nothing to ask for */
+        /** @return null if no ACL is needed */
         Wish wish() {
             return operation == null ? null : Wish.ofCluster(operation);
         }
     }
 
     /**
-     * @param path  with a star for any segment, and two for all that follow
-     * @param query {@code name=value} that has to be among the parameters; empty for any
+     * @param path  {@code *} matches one segment, {@code **} all remaining segments
+     * @param query a {@code name=value} parameter that the request must have; empty to match any query
      */
     public record Route(String method, String path, String query, Right right) {
 
@@ -66,9 +66,9 @@ public final class RouteRights {
 
     private static final String REST = "/**";
 
-    /** The first that fits counts. */
+    /** The first match wins. */
     private static final List<Route> ROUTES = Stream.of(
-            // The console's page is the same for everybody, and has the one by which people log in.
+            // The console's static files are the same for all users, and include the login page.
             routes(Right.NONE, "GET /health", "GET /session", "POST /session", "DELETE /session", "GET /console/*", "GET /console/lib/**"),
             routes(Right.CONFIGURATIONS, "GET /connectors?expand=info", "GET /connectors/*", "GET /connectors/*/config",
                     "GET /connectors/*/tasks", "GET /connectors/*/errors", "GET /jobs", "GET /jobs/*", "GET /jobs/*/plan",
@@ -91,7 +91,7 @@ public final class RouteRights {
             routes(Right.ADMINISTER, "POST /console/data/plugins", "POST /plugins", "PUT /plugins/*", "DELETE /plugins/*", "DELETE /plugins/*/versions/*",
                     "POST /plugins/*/rollback", "POST /plugins/leaks", "GET /plugins/files/*", "POST /plugins/*/follow", "GET /users",
                     "PUT /users/*", "DELETE /users/*"),
-            // What the console shows, and records over HTTP, come by clients that work as whoever asks.
+            // The console's data and the REST proxy use Kafka clients that act as the caller.
             Stream.of("/console/data/**", "/v3/**", "/topics/**", "/consumers/**", "/brokers/**")
                     .flatMap(path -> Stream.of("GET", "POST", "PUT", "DELETE").map(method -> new Route(method, path, "", Right.OWN))).toList())
             .flatMap(List::stream).toList();
@@ -116,7 +116,7 @@ public final class RouteRights {
      * @param path   decoded segments
      */
     static Right of(String method, List<String> path, Map<String, List<String>> query) {
-        // Options of a path are told to those who may look.
+        // OPTIONS needs Describe on every path.
         return method.equals("OPTIONS") ? Right.LOOK
                 : ROUTES.stream().filter(route -> route.fits(method, path, query)).map(Route::right).findFirst().orElse(Right.ADMINISTER);
     }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * {@code /session}, for browsers: GET tells whether one has to log in and who did, POST logs in by {@code {"name": ..., "password": ...}}, DELETE logs out. It is
- * open to everybody.
+ * {@code /session}, for browsers. GET returns whether a login is required and the current user. POST logs in with
+ * {@code {"name": ..., "password": ...}}. DELETE logs out. The route needs no authentication.
  */
 public final class SessionResource implements HttpResource {
 
@@ -34,13 +34,13 @@ public final class SessionResource implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) throws IOException {
         if (call.path().size() > 1) {
-            throw new HttpError(404, "nothing is served at /" + String.join("/", call.path()));
+            throw new HttpError(404, "no resource at /" + String.join("/", call.path()));
         }
         return switch (call.method()) {
             case "GET" -> told(call);
             case "POST" -> begun(call);
             case "DELETE" -> new HttpAnswer(204, entrance.endSession(call.headers()), new byte[0]);
-            default -> throw new HttpError(405, "method " + call.method() + " is not served at /session; GET, POST and DELETE are");
+            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /session; use GET, POST or DELETE");
         };
     }
 
@@ -52,7 +52,7 @@ public final class SessionResource implements HttpResource {
 
     private HttpAnswer begun(HttpCall call) throws IOException {
         if (!entrance.isClosed()) {
-            throw new HttpError(409, "nobody has to log in here");
+            throw new HttpError(409, "this node is unsecured and needs no login");
         }
         try {
             JsonNode body = JSON.readTree(call.body());
@@ -60,7 +60,7 @@ public final class SessionResource implements HttpResource {
                 return new HttpAnswer(204, entrance.beginSession(body.path("name").asText(), body.path("password").asText(), call.client()), new byte[0]);
             }
         } catch (JsonProcessingException _) {
-            // Said below, without what was sent.
+            // Reported below without the body, which may contain a password.
         }
         throw new HttpError(400, "the body must have the form {\"name\": \"...\", \"password\": \"...\"}");
     }

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * {@code /users}: GET lists; {@code /users/{name}}: PUT adds the user or changes the password, {@code {"password": ..., "read": [...], "write": [...]}} with
- * topics to read and to write, both if wanted; DELETE removes the user and what ACLs allow it.
+ * {@code /users}: GET lists the users. {@code /users/{name}}: PUT creates the user or changes its password, with
+ * {@code {"password": ..., "read": [...], "write": [...]}}, where the optional lists name topics to grant access to.
+ * DELETE removes the user and its ALLOW ACLs.
  */
 public final class UsersResource implements HttpResource {
 
@@ -37,11 +38,11 @@ public final class UsersResource implements HttpResource {
     public HttpAnswer handle(HttpCall call) throws IOException {
         List<String> path = call.path();
         if (path.size() > 2) {
-            throw new HttpError(404, "nothing is served at /" + String.join("/", path));
+            throw new HttpError(404, "no resource at /" + String.join("/", path));
         }
         if (path.size() == 1) {
             if (!call.method().equals("GET")) {
-                throw new HttpError(405, "method " + call.method() + " is not served at /users; GET lists, PUT and DELETE are for /users/NAME");
+                throw new HttpError(405, "method " + call.method() + " is not allowed at /users; use GET, or PUT or DELETE at /users/NAME");
             }
             return HttpAnswer.json(200, JSON.writeValueAsBytes(access.users()));
         }
@@ -51,7 +52,7 @@ public final class UsersResource implements HttpResource {
                 try {
                     JsonNode body = body(call);
                     List<Wish> wishes = wishes(body);
-                    // Rules first: without them it would be a user who can do nothing, and the caller would think that there is none.
+                    // ACLs first: if they failed last, the caller would get an error although the user exists.
                     if (!wishes.isEmpty()) {
                         access.allow(name, wishes);
                     }
@@ -63,15 +64,15 @@ public final class UsersResource implements HttpResource {
             }
             case "DELETE" -> {
                 if (!access.removeUser(name)) {
-                    throw new HttpError(404, "there is no user " + name);
+                    throw new HttpError(404, "user " + name + " does not exist");
                 }
                 yield HttpAnswer.empty(204);
             }
-            default -> throw new HttpError(405, "method " + call.method() + " is not served at /users/" + name + "; PUT sets the password, DELETE removes");
+            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /users/" + name + "; use PUT to set the password or DELETE to remove the user");
         };
     }
 
-    /** What Kafka's own tools call the rights of a producer and a consumer. */
+    /** Returns the actions that Kafka's tools grant to a producer and a consumer. */
     private static List<Wish> wishes(JsonNode body) {
         List<Wish> wishes = new ArrayList<>();
         for (JsonNode topic : body.path("read")) {
@@ -85,14 +86,14 @@ public final class UsersResource implements HttpResource {
         return wishes;
     }
 
-    /** Before anything changes: ACLs that outlive a rejected request would go to a later user of that name. */
+    /** Runs before any change: ACLs left by a rejected request would apply to a later user of that name. */
     private static void checkFields(JsonNode body) {
         body.properties().forEach(field -> {
             JsonNode value = field.getValue();
             switch (field.getKey()) {
                 case "password" -> {
                     if (value.asText().isBlank() || value.asText().chars().anyMatch(Character::isISOControl)) {
-                        throw new HttpError(400, "a password must not be blank, and have no control characters such as line ends");
+                        throw new HttpError(400, "a password must not be blank or contain control characters such as line breaks");
                     }
                 }
                 case "read", "write" -> {
@@ -100,7 +101,7 @@ public final class UsersResource implements HttpResource {
                         throw new HttpError(400, "the field " + field.getKey() + " must be a list of topic names");
                     }
                 }
-                default -> throw new HttpError(400, "unknown field " + field.getKey() + "; a user has password, read and write");
+                default -> throw new HttpError(400, "unknown field " + field.getKey() + "; the fields are password, read and write");
             }
         });
     }
@@ -113,7 +114,7 @@ public final class UsersResource implements HttpResource {
                 return body;
             }
         } catch (JsonProcessingException _) {
-            // Said below, without what was sent.
+            // Reported below without the body, which may contain a password.
         }
         throw new HttpError(400, "the body must have the form {\"password\": \"...\"}");
     }

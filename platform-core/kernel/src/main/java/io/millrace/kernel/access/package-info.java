@@ -1,2 +1,2 @@
-/** Who may use the REST interface: logins, the right that each route takes, and the users. */
+/** Authentication and authorization for the REST API, and its user and session routes. */
 package io.millrace.kernel.access;

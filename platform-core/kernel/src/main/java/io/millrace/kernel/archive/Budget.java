@@ -23,8 +23,8 @@ final class Budget {
 
     void entry() throws ArchiveException {
         if (++entries > limits.entries()) {
-            throw new ArchiveException(archive + " holds more than " + limits.entries()
-                    + " files; raise plugin.max.entries if that is meant");
+            throw new ArchiveException(archive + " contains more than " + limits.entries()
+                    + " files; raise plugin.max.entries to allow it");
         }
     }
 
@@ -44,7 +44,7 @@ final class Budget {
         bytes += count;
         if (bytes > limits.expandedBytes()) {
             throw new ArchiveException(archive + " unpacks to more than " + limits.expandedBytes()
-                    + " bytes; raise plugin.max.expanded.bytes if that is meant");
+                    + " bytes; raise plugin.max.expanded.bytes to allow it");
         }
     }
 }

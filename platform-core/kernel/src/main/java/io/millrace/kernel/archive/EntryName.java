@@ -19,7 +19,7 @@ final class EntryName {
             outside |= part.equals("..");
         }
         if (outside) {
-            throw new ArchiveException(archive + ": entry '" + name + "' points outside of the archive; the file is not to be trusted");
+            throw new ArchiveException(archive + ": entry '" + name + "' points outside of the archive; do not trust this file");
         }
         return path;
     }

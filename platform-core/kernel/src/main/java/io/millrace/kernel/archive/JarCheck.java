@@ -31,7 +31,7 @@ final class JarCheck {
                 try (InputStream in = zip.getInputStream(entry)) {
                     long crc = budget.copy(in, OutputStream.nullOutputStream());
                     if (entry.getCrc() != -1 && entry.getCrc() != crc) {
-                        throw new ArchiveException("%s: entry '%s' has CRC 0x%08x, expected 0x%08x; the file is corrupt, get it again"
+                        throw new ArchiveException("%s: entry '%s' has CRC 0x%08x, expected 0x%08x; the file is corrupt, download it again"
                                 .formatted(archive, entry.getName(), crc, entry.getCrc()));
                     }
                 }
@@ -39,9 +39,9 @@ final class JarCheck {
         } catch (ArchiveException e) {
             throw e;
         } catch (ZipException | IllegalArgumentException e) {
-            throw new ArchiveException(archive + " is not a readable jar or zip (" + e.getMessage() + "); the file is corrupt, get it again", e);
+            throw new ArchiveException(archive + " is not a readable jar or zip (" + e.getMessage() + "); the file is corrupt, download it again", e);
         } catch (java.io.EOFException e) {
-            throw new ArchiveException(archive + " ends too early; the file is corrupt, get it again", e);
+            throw new ArchiveException(archive + " is truncated; the file is corrupt, download it again", e);
         }
     }
 }

@@ -71,7 +71,7 @@ public final class PluginArchive {
         }
         List<Path> jars = jars(work, budget);
         if (jars.isEmpty()) {
-            throw new ArchiveException(fileName + " holds no jar; a plugin is a bundle, a jar, or a zip, tar.gz or folder of jars");
+            throw new ArchiveException(fileName + " contains no jar; a plugin is a bundle, a jar, or a zip, tar.gz or directory of jars");
         }
         FileVersion named = FileVersion.of(fileName);
         new ConnectBundle(forced != null ? forced : named.name(), named.version(), jars, imports).write(target);
@@ -92,7 +92,7 @@ public final class PluginArchive {
                 yield checked(unpackZip(work, budget), budget);
             }
             case OTHER -> throw new ArchiveException(fileName + " is neither a jar or zip nor a tar.gz"
-                    + (Files.size(file) == 0 ? " (it is empty)" : "") + "; a plugin is a bundle, a jar, or a zip, tar.gz or folder of jars");
+                    + (Files.size(file) == 0 ? " (it is empty)" : "") + "; a plugin is a bundle, a jar, or a zip, tar.gz or directory of jars");
         };
     }
 
@@ -155,7 +155,7 @@ public final class PluginArchive {
                 }
             }
         } catch (EOFException | ZipException | NumberFormatException e) {
-            throw new ArchiveException(fileName + " is not a whole tar.gz (" + e.getMessage() + "); the file is corrupt, get it again", e);
+            throw new ArchiveException(fileName + " is not a complete tar.gz (" + e.getMessage() + "); the file is corrupt, download it again", e);
         }
         return jars;
     }
@@ -202,7 +202,7 @@ public final class PluginArchive {
             return Optional.ofNullable(new Manifest(new ByteArrayInputStream(manifest)).getMainAttributes().getValue(header))
                     .map(String::trim);
         } catch (IOException | IllegalArgumentException e) {
-            throw new ArchiveException(fileName + " is not a readable jar or zip (" + e.getMessage() + "); the file is corrupt, get it again", e);
+            throw new ArchiveException(fileName + " is not a readable jar or zip (" + e.getMessage() + "); the file is corrupt, download it again", e);
         }
     }
 }

@@ -37,7 +37,7 @@ final class TarFile {
             checkSum(header);
             long size = longSize >= 0 ? longSize : number(header, 124, 12);
             if (size < 0) {
-                throw new ArchiveException(archive + ": a tar header gives a negative size; the file is corrupt, get it again");
+                throw new ArchiveException(archive + ": a tar header has a negative size; the file is corrupt, download it again");
             }
             left = size;
             padding = (int) ((BLOCK - size % BLOCK) % BLOCK);
@@ -87,7 +87,7 @@ final class TarFile {
 
     private byte[] smallContent() throws IOException {
         if (left > LONGEST_NAME) {
-            throw new ArchiveException(archive + ": a file name of " + left + " bytes; the file is corrupt, get it again");
+            throw new ArchiveException(archive + ": a file name is " + left + " bytes long; the file is corrupt, download it again");
         }
         byte[] content = in.readNBytes((int) left);
         if (content.length < left) {
@@ -103,7 +103,7 @@ final class TarFile {
             sum += i >= 148 && i < 156 ? ' ' : header[i] & 0xff;
         }
         if (sum != number(header, 148, 8)) {
-            throw new ArchiveException(archive + ": a tar header fails its checksum; the file is corrupt, get it again");
+            throw new ArchiveException(archive + ": a tar header fails its checksum; the file is corrupt, download it again");
         }
     }
 

@@ -70,8 +70,8 @@ public final class CarrierRelief implements AutoCloseable {
         int carriers = scheduler.getParallelism();
         int more = Math.min(MOST, carriers + PROCESSORS);
         if (more > carriers) {
-            LOG.error("no virtual thread has had its turn for {} ms or longer, {} are waiting: code that spins or blocks holds all {} carriers; going on with {}."
-                    + " Find it with 'jcmd {} Thread.dump_to_file', and remove its plugin", PATIENCE_MS, scheduler.getQueuedVirtualThreadCount(), carriers,
+            LOG.error("no virtual thread was scheduled for at least {} ms and {} are waiting: spinning or blocking code pins all {} carrier threads; raising their number to {}."
+                    + " Find that code with 'jcmd {} Thread.dump_to_file', and remove its plugin", PATIENCE_MS, scheduler.getQueuedVirtualThreadCount(), carriers,
                     more, ProcessHandle.current().pid());
             scheduler.setParallelism(more);
             wake(scheduler);

@@ -36,7 +36,7 @@ public final class PluginGuard {
 
     private static SecurityException refused(String call, StackWalker.StackFrame from) {
         String message = Owner.of(from.getDeclaringClass()) + ": " + from.getClassName() + "." + from.getMethodName() + " calls " + call
-                + ", which would end the whole platform, and is refused; let the plugin throw an exception instead";
+                + ", which is denied because it would stop the whole node; throw an exception from the plugin instead";
         LOG.error(message);
         return new SecurityException(message);
     }

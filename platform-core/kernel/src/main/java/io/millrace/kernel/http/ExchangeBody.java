@@ -21,7 +21,7 @@ final class ExchangeBody extends FilterInputStream implements DuplexBody {
         this.limit = limit;
     }
 
-    /** Whether the response has begun, so that no other one can be sent. */
+    /** Whether the response headers are sent, so that no other response is possible. */
     static boolean isAnswered(HttpExchange exchange) {
         return exchange.getResponseCode() > 0;
     }

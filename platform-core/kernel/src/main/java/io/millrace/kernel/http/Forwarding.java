@@ -15,17 +15,17 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Leads requests to the node that has the duty of what they are for. */
+/** Forwards a request to the leader of the role ("duty") that its resource belongs to. */
 final class Forwarding {
 
-    /** Longer than the longest that a resource takes, so that its own answer comes. */
+    /** Exceeds the longest timeout of any resource, so the client gets the resource's own response. */
     private static final Duration LIMIT = Duration.ofSeconds(110);
-    /** What resources read of a request. The rest is between the client and the first node. */
+    /** The request headers that resources read. The others concern only the hop from the client to this node. */
     static final Set<String> REQUEST = Set.of("accept", "accept-language", "authorization", "content-encoding", "content-type", "cookie",
             "if-match", "if-none-match", "user-agent");
-    /** What each server says for itself. */
+    /** Response headers that each server sets itself. */
     private static final Set<String> OWN = Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
-    private static final String SOON = "; another node takes over within seconds, so try again then, and see 'millrace status' if that does not help";
+    private static final String SOON = "; another node takes over within seconds, so try again, and run 'millrace status' if the error persists";
 
     private final Neighbours neighbours;
 
@@ -33,7 +33,7 @@ final class Forwarding {
         this.neighbours = neighbours;
     }
 
-    /** @return null if this node has the duty, and is to answer itself */
+    /** @return null if this node is the leader and must handle the request itself */
     HttpAnswer answer(String duty, Cluster cluster, URI target, HttpCall call) throws InterruptedException {
         if (cluster.has(duty)) {
             return null;
@@ -41,15 +41,15 @@ final class Forwarding {
         ClusterNode holder = cluster.holder(duty);
         int self = neighbours.self();
         if (neighbours.isFromNode(call.headers())) {
-            throw new HttpError(503, "node " + self + " is asked by another node for what belongs to '" + duty + "', and does not look after it"
-                    + (holder == null || holder.id() == self ? "" : ", " + Neighbours.name(holder) + " does") + "; try again in a moment");
+            throw new HttpError(503, "node " + self + " received a forwarded request but is not the leader for '" + duty + "'"
+                    + (holder == null || holder.id() == self ? "" : "; the leader is " + Neighbours.name(holder)) + "; try again in a moment");
         }
         if (holder == null) {
-            throw new HttpError(503, "no node looks after '" + duty + "' at the moment" + SOON);
+            throw new HttpError(503, "there is no leader for '" + duty + "' at the moment" + SOON);
         }
         if (holder.id() == self) {
-            throw new HttpError(503, Neighbours.name(holder) + " looks after '" + duty + "' and does not hear the other nodes; start those that are"
-                    + " gone, or ask another one: 'millrace status' tells them");
+            throw new HttpError(503, Neighbours.name(holder) + " is the leader for '" + duty + "' but cannot reach the other nodes; start the nodes that are"
+                    + " down, or send the request to another node ('millrace status' lists them)");
         }
         Map<String, String> headers = new HashMap<>(call.headers());
         headers.keySet().retainAll(REQUEST);
@@ -57,7 +57,7 @@ final class Forwarding {
         try {
             return answer(neighbours.call(holder, call.method(), path(target) + query, headers, body(call), LIMIT));
         } catch (IOException silent) {
-            throw new HttpError(503, silent.getMessage() + ", and looks after '" + duty + "'" + SOON);
+            throw new HttpError(503, silent.getMessage() + "; it is the leader for '" + duty + "'" + SOON);
         }
     }
 

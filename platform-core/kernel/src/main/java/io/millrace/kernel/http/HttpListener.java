@@ -113,7 +113,7 @@ public final class HttpListener implements AutoCloseable {
             throw new IOException("http.listen=" + listen + ": host " + addresses.getFirst().getHostString() + " is unknown; use an address of this machine");
         }
         if (door.entrance().isClosed() && door.encryption() == null && addresses.stream().anyMatch(address -> !address.getAddress().isLoopbackAddress())) {
-            throw new IOException("http.listen=" + listen + " would have clients send their passwords over the network for everybody to read;"
+            throw new IOException("http.listen=" + listen + " would make clients send their passwords over the network unencrypted;"
                     + " set http.encrypt=true, or use a loopback address such as 127.0.0.1:8083");
         }
         for (int tries = 1; ; tries++) {
@@ -155,7 +155,7 @@ public final class HttpListener implements AutoCloseable {
         } catch (IOException e) {
             String where = address.getHostString().contains(":") ? " at [" + address.getHostString() + "]" : "";
             throw new IOException("http.listen=" + listen + " cannot be bound" + where + " (" + e.getMessage()
-                    + "); stop what uses the port, or set http.listen to another one", e);
+                    + "); stop the process that uses the port, or set http.listen to another port", e);
         }
     }
 
@@ -196,9 +196,9 @@ public final class HttpListener implements AutoCloseable {
             String method = METHODS.contains(exchange.getRequestMethod()) ? exchange.getRequestMethod() : "other";
             traffic.answered(routed.path, method, answer.status(), System.nanoTime() - began);
         } catch (IOException e) {
-            LOG.debug("client {} went away: {}", exchange.getRemoteAddress(), e.getMessage());
+            LOG.debug("client {} disconnected: {}", exchange.getRemoteAddress(), e.getMessage());
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("{} {} could not be answered", exchange.getRequestMethod(), exchange.getRequestURI(), e);
+            LOG.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
         }
     }
 
@@ -216,7 +216,7 @@ public final class HttpListener implements AutoCloseable {
             Target target = Target.of(uri);
             sameOrigin.check(headers, isPageFile(method, target.path()));
             if (!METHODS.contains(method)) {
-                throw new HttpError(405, "method " + method + " is not served here");
+                throw new HttpError(405, "method " + method + " is not allowed");
             }
             if (browses(method, headers) && door.publicUrl().lacksSlash(exchange.getRequestURI())) {
                 return new HttpAnswer(303, Map.of("Location", exchange.getRequestURI().getRawPath() + "/"), new byte[0]);
@@ -282,8 +282,8 @@ public final class HttpListener implements AutoCloseable {
 
     /** Before everything has started, nobody may take what is still to come for missing. */
     private HttpError nothingAt(String path) {
-        return router.isComplete() ? new HttpError(404, "nothing is served at " + path)
-                : new HttpError(503, "the platform is still starting; nothing is served at " + path + " yet");
+        return router.isComplete() ? new HttpError(404, "no resource at " + path)
+                : new HttpError(503, "the node is still starting; " + path + " is not available yet");
     }
 
     private static long contentLength(Map<String, String> headers) {

@@ -29,7 +29,7 @@ final class JaasLogin {
     private static final String ENTRY = "KafkaConnect";
     private static final String BASIC = "basic ";
 
-    /** Kept from the start, because a connector can replace the JVM's configuration later. */
+    /** Captured at startup, because a connector can replace the JVM's configuration later. */
     private final Configuration configuration;
     private final ClassLoader modules;
 
@@ -49,7 +49,7 @@ final class JaasLogin {
         }
     }
 
-    /** With the JVM's JAAS configuration. */
+    /** Uses the JVM's JAAS configuration. */
     static JaasLogin installed(ClassLoader modules) throws IOException {
         try {
             return new JaasLogin(Configuration.getConfiguration(), modules);
@@ -62,7 +62,7 @@ final class JaasLogin {
         if (file == null || !Files.isRegularFile(Path.of(file.toString()))
                 || !Files.isReadable(Path.of(file.toString()))) {
             throw new IOException("rest.extension.classes: the JAAS entry " + ENTRY + " has file=" + file
-                    + ", which is not a readable file; name the file with the NAME=PASSWORD lines");
+                    + ", which is not a readable file; set it to the file of NAME=PASSWORD lines");
         }
     }
 

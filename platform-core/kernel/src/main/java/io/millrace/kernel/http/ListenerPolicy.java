@@ -9,12 +9,12 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
-/** How a listener is protected when there is no broker whose users and certificate it could use. Thread-safe. */
+/** The security of a listener on a node without a broker, and so without its users and certificate. Thread-safe. */
 public interface ListenerPolicy {
 
     ListenerPolicy NONE = new ListenerPolicy() { };
 
-    /** Run before each request is routed. */
+    /** Returns the filters that run before a request is routed. */
     default List<Filter> filters() {
         return List.of();
     }
@@ -29,12 +29,12 @@ public interface ListenerPolicy {
         return otherwise;
     }
 
-    /** Where requests to a node go, given the address that its listener has published. */
+    /** Returns the address for requests to a node, given the address that the node has published. */
     default String nodeAddress(ClusterNode node, String published) {
         return published;
     }
 
-    /** The headers by which this node authenticates itself to the others. May block. */
+    /** Returns the headers that authenticate this node to the others. May block. */
     default Map<String, String> nodeHeaders(Cluster cluster, int self) throws IOException {
         return Map.of();
     }

@@ -16,33 +16,33 @@ import javax.net.ssl.SSLContext;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
-/** This node's cluster, and the REST interfaces of the other nodes. A node that is alone has neither, and nothing is made for them. Thread-safe. */
+/** Access to this node's cluster and to the other nodes' REST APIs. Creates nothing on a single node. Thread-safe. */
 public final class Neighbours implements AutoCloseable {
 
-    /** Kind of the values that tell where each node's REST interface is, by its id. */
+    /** The kind of the replicated values that hold each node's REST address, by node id. */
     public static final String ADDRESSES = "http";
-    /** Header of a request from node to node: which one is to answer it itself. */
+    /** The header of a node-to-node request. It names the target node, which must not forward the request. */
     static final String ADDRESSEE = "Millrace-Node";
 
     private final BundleContext context;
-    /** Null where nodes need not show who they are. */
+    /** Null if nodes do not authenticate each other. */
     private final SSLContext certificates;
     private final ListenerPolicy policy;
-    /** Null until it is needed: a node that is alone does not load the classes that it takes. */
+    /** Created lazily, so a single node never loads the HTTP client's classes. */
     private NodeClient client;
 
     public Neighbours(BundleContext context) {
         this(context, null, ListenerPolicy.NONE);
     }
 
-    /** @param certificates this node's, and those that it trusts; null where nodes need not show who they are */
+    /** @param certificates this node's key and trust material; null if nodes do not authenticate each other */
     Neighbours(BundleContext context, SSLContext certificates, ListenerPolicy policy) {
         this.context = context;
         this.certificates = policy.nodeClient(certificates);
         this.policy = policy;
     }
 
-    /** @return null as long as this node is alone, or has no broker yet */
+    /** @return null on a single node, or while the broker has not started */
     public Cluster cluster() {
         Cluster cluster = service(Cluster.class);
         return cluster != null && cluster.isShared() ? cluster : null;
@@ -59,38 +59,38 @@ public final class Neighbours implements AutoCloseable {
         return reference == null ? null : context.getService(reference);
     }
 
-    /** Those that are there, without this one. */
+    /** Returns the live nodes other than this one. */
     public List<ClusterNode> others() {
         Cluster cluster = cluster();
         int self = self();
         return cluster == null ? List.of() : cluster.nodes().stream().filter(node -> node.live() && node.id() != self).toList();
     }
 
-    /** How messages call a node. */
+    /** Returns the node's name for messages. */
     public static String name(ClusterNode node) {
         return "node " + node.id() + " (" + node.address() + ")";
     }
 
-    /** Where the node's REST interface is, {@code host:port}; empty if it has not told. */
+    /** Returns the node's REST address, {@code host:port}; empty if it has not published one. */
     public static String rest(Cluster cluster, ClusterNode node) {
         byte[] address = cluster.values(ADDRESSES).get(Integer.toString(node.id()));
         return address == null ? "" : new String(address, StandardCharsets.UTF_8);
     }
 
     /**
-     * Has another node answer.
+     * Sends a request to another node.
      *
-     * @param target path and query, encoded
-     * @param limit  for the whole answer
-     * @throws IOException if no answer came; the message names the node and the reason
-     * @throws HttpError   if the body says so while it is read
+     * @param target  path and query, encoded
+     * @param timeout the timeout for the complete response
+     * @throws IOException if no response arrives; the message names the node and the cause
+     * @throws HttpError   if reading the request body throws it
      */
     public HttpResponse<byte[]> call(ClusterNode node, String method, String target, Map<String, String> headers, BodyPublisher body, Duration limit)
             throws IOException, InterruptedException {
         Cluster cluster = cluster();
         String address = cluster == null ? "" : rest(cluster, node);
         if (address.isEmpty()) {
-            throw new IOException(name(node) + " has not told yet where its REST interface is");
+            throw new IOException(name(node) + " has not published its REST address yet");
         }
         Map<String, String> addressed = new HashMap<>(headers);
         addressed.put(ADDRESSEE, addressee(node.id()));
@@ -98,7 +98,7 @@ public final class Neighbours implements AutoCloseable {
         return client().send(name(node), policy.nodeAddress(node, address), method, target, addressed, body, limit);
     }
 
-    /** With the cluster's id: on one machine another cluster may have taken the port of a node that is gone. */
+    /** Includes the cluster id, because another cluster on the same machine may have taken a stopped node's port. */
     private String addressee(int node) {
         Broker broker = service(Broker.class);
         return (broker == null ? "" : broker.clusterId()) + "/" + node;
@@ -106,8 +106,8 @@ public final class Neighbours implements AutoCloseable {
 
     /**
      * @param headers names in lower case
-     * @return whether another node sent the request, which is not to be led on then
-     * @throws HttpError if it was meant for another node than this one
+     * @return whether another node sent the request, which must then not be forwarded again
+     * @throws HttpError if the request is addressed to a different node
      */
     boolean isFromNode(Map<String, String> headers) {
         String addressee = headers.get("millrace-node");
@@ -116,8 +116,8 @@ public final class Neighbours implements AutoCloseable {
         }
         if (addressee != null && !addressee.equals(addressee(self()))) {
             String node = addressee.substring(addressee.lastIndexOf('/') + 1);
-            throw new HttpError(503, "this request is for node " + node + " of its cluster and came to node " + self() + ": the REST address of that node"
-                    + " leads here; start it with http.listen set to an address at which the others reach it");
+            throw new HttpError(503, "this request is for node " + node + " of its cluster but reached node " + self() + ": the REST address of that node"
+                    + " points here; restart it with http.listen set to an address that the other nodes can reach");
         }
         return addressee != null;
     }

@@ -20,28 +20,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 
-/** Sends requests from node to node, and says in a sentence why there is no answer. Thread-safe. */
+/** The HTTP client for node-to-node requests. Turns connection failures into readable messages. Thread-safe. */
 final class NodeClient implements AutoCloseable {
 
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** Longer than a pause of a node that is well. */
+    /** Longer than a normal pause of a healthy node. */
     private static final Duration SIGN_LIMIT = Duration.ofSeconds(3);
 
-    /** Version 1.1: the server knows no other, and would be asked for it each time. Proxies are for what is outside of the cluster. */
+    /** Uses HTTP/1.1, because the server cannot upgrade and would be asked to each time. Bypasses proxies. */
     private final HttpClient client;
     private final Duration patience;
     private final Duration signLimit;
 
-    /** @param certificates null for what Java trusts by itself */
+    /** @param certificates null for the JDK's default trust store */
     NodeClient(SSLContext certificates) {
         this(certificates, PATIENCE, SIGN_LIMIT);
     }
 
     /**
-     * @param certificates null for what Java trusts by itself
-     * @param patience     after what time a node that has not answered yet is asked for a sign of life
-     * @param signLimit    for the sign
+     * @param certificates  null for the JDK's default trust store
+     * @param probeInterval the wait for a response before each liveness probe
+     * @param probeTimeout  the timeout of a liveness probe
      */
     NodeClient(SSLContext certificates, Duration patience, Duration signLimit) {
         HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT).proxy(HttpClient.Builder.NO_PROXY);
@@ -51,8 +51,8 @@ final class NodeClient implements AutoCloseable {
     }
 
     /**
-     * @param node  its name in messages
-     * @param limit for an answer of a node that is there; one that is not, such as a process that is paused, is given up earlier
+     * @param node    the node's name for messages
+     * @param timeout applies to a live node; a request to a node that fails a probe, such as a paused one, ends earlier
      */
     HttpResponse<byte[]> send(String node, String address, String method, String target, Map<String, String> headers, BodyPublisher body, Duration limit)
             throws IOException, InterruptedException {
@@ -66,7 +66,7 @@ final class NodeClient implements AutoCloseable {
                     return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException slow) {
                     if (!answer.isDone() && !lives(url)) {
-                        throw new IOException(node + " has stopped answering at " + address, slow);
+                        throw new IOException(node + " stopped responding at " + address, slow);
                     }
                 }
             }
@@ -77,7 +77,7 @@ final class NodeClient implements AutoCloseable {
         }
     }
 
-    /** By a request that is refused at the door, whoever sends it: any answer will do. */
+    /** Probes with a TRACE request, which the listener rejects for every caller. Any response counts. */
     private boolean lives(String url) throws InterruptedException {
         HttpRequest anything = HttpRequest.newBuilder(URI.create(url + "/")).timeout(signLimit).method("TRACE", BodyPublishers.noBody()).build();
         try {
@@ -95,9 +95,9 @@ final class NodeClient implements AutoCloseable {
             }
         }
         String why = switch (failure) {
-            case HttpTimeoutException _ -> " has not answered at " + address + " in time";
-            case ConnectException _ -> " does not answer at " + address;
-            default -> " has not answered at " + address + ": " + Objects.toString(failure.getMessage(), "the connection broke");
+            case HttpTimeoutException _ -> " did not respond at " + address + " in time";
+            case ConnectException _ -> " is unreachable at " + address;
+            default -> " did not respond at " + address + ": " + Objects.toString(failure.getMessage(), "connection lost");
         };
         return new IOException(node + why, failure);
     }

@@ -30,7 +30,7 @@ final class NodeTokens {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** This node's token, whose hash is published first if need be. */
+    /** Returns this node's token, after publishing its hash if necessary. */
     String own(Cluster cluster, int self) throws IOException {
         String name = Integer.toString(self);
         byte[] hash = hash(token);

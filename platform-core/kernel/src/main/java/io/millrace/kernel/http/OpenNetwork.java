@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks whether other machines reach a REST interface at which nobody logs in: plugins, which bring code, are installed there. A new node does not start so,
- * unless that is allowed. One that has run goes on to, as it did before there was this rule, and says so wherever somebody looks.
+ * Detects an unauthenticated REST API that other machines can reach, and where they could install plugins and so run
+ * code. A new node then fails to start unless {@code allow.anonymous} is set. A node with existing data still starts,
+ * for compatibility, and reports the problem in its log and health checks.
  */
 public final class OpenNetwork implements HealthCheck {
 
@@ -25,39 +26,39 @@ public final class OpenNetwork implements HealthCheck {
         this.findings = findings;
     }
 
-    /** @param hasBroker without which there are no users who could log in, as with Kafka Connect */
+    /** @param hasBroker without a broker there are no users to authenticate, as in Kafka Connect */
     public static OpenNetwork of(NodeConfig config, boolean hasBroker, boolean isClosed) throws IOException {
         String listen = config.get("http.listen");
         if (isClosed || !isBeyond(ListenAddress.parse("http.listen", listen).socketAddresses())) {
             return NO;
         }
         if (!hasBroker) {
-            LOG.warn("http.listen={} lets every machine that reaches it install plugins, which run any code; have a proxy before it that asks for a login", listen);
+            LOG.warn("http.listen={} lets any machine that can reach it install plugins and so run arbitrary code; put an authenticating proxy in front of it", listen);
             return NO;
         }
         boolean isAllowed = config.getBoolean(ALLOWED) || config.getBoolean("insecure.allow");
         return of(listen, isAllowed, Files.exists(config.data().resolve("plugins")));
     }
 
-    /** Whether one of them can be reached from elsewhere. Those that are unknown are refused by whoever binds them. */
+    /** Whether any address is reachable from other machines. Unresolved addresses fail later, at the bind. */
     static boolean isBeyond(List<InetSocketAddress> addresses) {
         return addresses.stream().anyMatch(address -> !address.isUnresolved() && !address.getAddress().isLoopbackAddress());
     }
 
     /**
-     * @param listen of which it is known that others reach it
-     * @param hasRun on the same data folder
+     * @param listen          an address that other machines can reach
+     * @param hasExistingData whether a node has run on this data directory before
      */
     static OpenNetwork of(String listen, boolean isAllowed, boolean hasRun) throws IOException {
         if (isAllowed) {
             return NO;
         }
-        String trouble = "http.listen=" + listen + " lets other machines in without a login, and they can install plugins, which run any code; have clients log in"
+        String trouble = "http.listen=" + listen + " lets other machines connect without authentication, install plugins and so run arbitrary code; require authentication"
                 + " ('millrace secure' sets that up), use a loopback address such as 127.0.0.1:8083, or set " + ALLOWED + "=true if the network is trusted";
         if (!hasRun) {
             throw new IOException(trouble);
         }
-        LOG.warn("{}. A new node would not start so", trouble);
+        LOG.warn("{}. A new node would not start with this setting", trouble);
         return new OpenNetwork(List.of(new Finding("rest", "open to the network", State.DEGRADED, trouble)));
     }
 

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/** Gives a server {@link PlainHttpAwareEngine}s, and is otherwise the context that it wraps. */
+/** Wraps a TLS context so that it creates {@link PlainHttpAwareEngine}s. */
 final class PlainHttpAwareContext extends SSLContext {
 
     PlainHttpAwareContext(SSLContext tls) {

@@ -18,7 +18,7 @@ final class PlainHttpAwareEngine extends SSLEngine {
 
     private final SSLEngine tls;
     private volatile boolean hasBegun;
-    /** What is left to send to a client that does not speak TLS; null for one that does. */
+    /** The unsent part of the reply to a plaintext client; null for a TLS client. */
     private volatile ByteBuffer reply;
 
     PlainHttpAwareEngine(SSLEngine tls) {
@@ -44,7 +44,7 @@ final class PlainHttpAwareEngine extends SSLEngine {
         if (reply == null) {
             return tls.wrap(sources, offset, length, target);
         }
-        // It is much shorter than the TLS record that the buffer is made for.
+        // The reply always fits: the buffer is sized for a full TLS record.
         int produced = reply.remaining();
         target.put(reply);
         return closed(produced);

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** The response to an unencrypted request on the HTTPS port: a redirect for a browser, an error for a program. */
 final class PlainHttpReply {
 
-    /** Both let through only what is safe in a header. */
+    /** These two patterns match only characters that are safe in a header. */
     private static final Pattern GET = Pattern.compile("GET (/[!-~]{0,2000}) HTTP/1");
     private static final Pattern HOST = Pattern.compile("(?im)^host: *([\\w.:\\[\\]-]{1,260})$");
     private static final Pattern BROWSER = Pattern.compile("(?im)^accept:.*text/html");
@@ -22,11 +22,11 @@ final class PlainHttpReply {
         return first >= 'A' && first <= 'Z';
     }
 
-    /** @param request as much of its beginning as has arrived */
+    /** @param request the part of the request that has arrived */
     static byte[] to(String request) {
         Matcher get = GET.matcher(request);
         Matcher host = HOST.matcher(request);
-        // A program has sent its password unencrypted, and is not helped to keep doing so.
+        // A program gets no redirect, which would let it keep sending its password unencrypted.
         String response = get.lookingAt() && host.find() && BROWSER.matcher(request).find()
                 ? "HTTP/1.1 307 Temporary Redirect\r\nLocation: https://" + host.group(1) + get.group(1)
                         + "\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"

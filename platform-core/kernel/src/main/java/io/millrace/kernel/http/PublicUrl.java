@@ -25,14 +25,14 @@ public final class PublicUrl {
         this.host = host;
         this.authority = authority;
         this.prefix = prefix;
-        // A prefix such as /console cannot be told from the route; the proxy has to remove that one.
+        // A prefix such as /console is ambiguous with a route, so the proxy must strip it.
         this.stripsPrefix = !prefix.isEmpty()
                 && RouteRights.all().stream().noneMatch(route -> (route.path() + "/").startsWith(prefix + "/"));
     }
 
     /**
      * @param setting empty for {@link #NONE}
-     * @throws IOException if it is not an absolute HTTP URL without login, query and fragment
+     * @throws IOException if it is not an absolute HTTP URL without credentials, query and fragment
      */
     public static PublicUrl parse(String setting) throws IOException {
         if (setting.isBlank()) {
@@ -55,9 +55,9 @@ public final class PublicUrl {
                 url.getRawPath().replaceFirst("/+$", ""));
     }
 
-    /** Without the value, which may have a password in it. */
+    /** Omits the value, which may contain a password. */
     private static IOException malformed() {
-        return new IOException(KEY + " must be one URL without login, query or fragment,"
+        return new IOException(KEY + " must be one URL without credentials, query or fragment,"
                 + " such as https://example.org/millrace");
     }
 
@@ -74,7 +74,7 @@ public final class PublicUrl {
         return this != NONE && origin.equalsIgnoreCase(scheme + "://" + authority);
     }
 
-    /** What links begin with, without a trailing slash. */
+    /** Returns the base URL for links, without a trailing slash. */
     String orElse(String direct) {
         return this == NONE ? direct : scheme + "://" + authority + prefix;
     }

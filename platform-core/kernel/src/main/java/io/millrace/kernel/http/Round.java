@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the neighbours one and the same thing. */
+/** Sends the same request to all other live nodes concurrently. */
 public record Round(Neighbours neighbours) implements OtherNodes {
 
     private static final Logger LOG = LoggerFactory.getLogger(Round.class);

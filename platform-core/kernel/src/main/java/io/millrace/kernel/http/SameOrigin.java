@@ -32,17 +32,17 @@ final class SameOrigin {
         String host = headers.getOrDefault("host", "");
         String name = PORT.matcher(host).replaceFirst("");
         if (loopback && !host.isEmpty() && !name.equalsIgnoreCase("localhost") && !LITERAL.matcher(name).matches() && !publicUrl.isHost(name)) {
-            throw new HttpError(403, "host '" + host + "' is not this listener's; address it as localhost or by its IP address; " + BEHIND_PROXY);
+            throw new HttpError(403, "host '" + host + "' does not match this listener; use localhost or its IP address; " + BEHIND_PROXY);
         }
         String origin = headers.get("origin");
         // Behind a proxy that is not configured, the page has to load in order to show this message.
         if (origin != null && !isPageFile && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(host) && !publicUrl.isOrigin(origin)) {
-            throw new HttpError(403, "requests from pages of " + origin + " are not served; " + BEHIND_PROXY);
+            throw new HttpError(403, "cross-origin requests from " + origin + " are denied; " + BEHIND_PROXY);
         }
         // What a page embeds, such as a picture, carries no origin. Following a link is fine.
         String site = headers.getOrDefault("sec-fetch-site", "none");
         if (!OWN_SITES.contains(site) && !headers.getOrDefault("sec-fetch-mode", "").equals("navigate")) {
-            throw new HttpError(403, "requests from pages of others are not served; this one is " + site);
+            throw new HttpError(403, "cross-site requests are denied; Sec-Fetch-Site is " + site);
         }
     }
 }

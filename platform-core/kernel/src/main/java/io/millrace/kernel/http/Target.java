@@ -40,7 +40,7 @@ record Target(List<String> path, Map<String, List<String>> query) {
                 int high = i + 2 < raw.length() ? Character.digit(raw.charAt(i + 1), 16) : -1;
                 int low = high < 0 ? -1 : Character.digit(raw.charAt(i + 2), 16);
                 if (low < 0) {
-                    throw new HttpError(400, "'" + raw + "' is not well percent-encoded; write a percent sign as %25");
+                    throw new HttpError(400, "'" + raw + "' is not correctly percent-encoded; write a percent sign as %25");
                 }
                 bytes.write(high << 4 | low);
                 i += 2;

@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Applies a worker's login, response headers and route restrictions to each request. Thread-safe. */
+/** Applies a worker's authentication, response headers and route restrictions to each request. Thread-safe. */
 final class WorkerFilter extends Filter {
 
     private static final int UNAUTHORIZED = 401;
@@ -43,7 +43,7 @@ final class WorkerFilter extends Filter {
     /**
      * @param login        null if none is required
      * @param restrictions throws an {@link HttpError} for a path that this listener does not serve
-     * @param cluster      gives null until the node has joined its group
+     * @param cluster      returns null until the node has joined its group
      */
     WorkerFilter(Login login, ResponseHeaders responseHeaders, Consumer<URI> restrictions,
             Supplier<Cluster> cluster) {
@@ -87,11 +87,11 @@ final class WorkerFilter extends Filter {
             return;
         }
         if (authorization == null) {
-            throw new HttpError(UNAUTHORIZED, "log in: send a name and password (HTTP Basic)");
+            throw new HttpError(UNAUTHORIZED, "authentication is required; send a user name and password (HTTP Basic)");
         }
         if (!login.accepts(authorization)) {
             Thread.sleep(AFTER_FAILURE);
-            throw new HttpError(UNAUTHORIZED, "the name or the password is wrong");
+            throw new HttpError(UNAUTHORIZED, "wrong user name or password");
         }
     }
 

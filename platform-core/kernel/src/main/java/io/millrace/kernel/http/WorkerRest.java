@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The REST settings of a Kafka Connect worker, for a node without a broker: HTTPS, the JAAS login, further listeners
+ * The REST settings of a Kafka Connect worker, for a node without a broker: HTTPS, the JAAS login, extra listeners
  * and response headers. A setting that cannot be honoured fails the start.
  */
 public final class WorkerRest implements AutoCloseable {
@@ -45,7 +45,7 @@ public final class WorkerRest implements AutoCloseable {
     private final List<HttpListener> listeners = new ArrayList<>();
     /** Null if none is required. */
     private final WorkerFilter.Login login;
-    /** Of {@code http.listen}; null if that is plain HTTP. */
+    /** The TLS settings of {@code http.listen}; null for plain HTTP. */
     private final WorkerTls tls;
 
     private WorkerRest(BundleContext context, Map<String, String> settings, Path run) throws IOException {
@@ -58,8 +58,8 @@ public final class WorkerRest implements AutoCloseable {
         Files.deleteIfExists(secret);
         for (String extension : list(EXTENSIONS)) {
             if (!extension.equals(JaasLogin.EXTENSION)) {
-                throw new IOException(EXTENSIONS + ": " + extension + " cannot run here, and the REST interface would"
-                        + " be without its protection; use " + JaasLogin.EXTENSION + " with a JAAS login module,"
+                throw new IOException(EXTENSIONS + ": " + extension + " is not supported, and the REST API would"
+                        + " run without its protection; use " + JaasLogin.EXTENSION + " with a JAAS login module,"
                         + " or put a proxy in front and remove the setting");
             }
         }
@@ -76,7 +76,7 @@ public final class WorkerRest implements AutoCloseable {
         return isNeeded ? new WorkerRest(context, settings, config.data().resolve("run")) : null;
     }
 
-    /** For the listener at {@code http.listen}. */
+    /** Returns the security settings of the {@code http.listen} listener. */
     public Door door() {
         return door(tls, false);
     }
@@ -125,7 +125,7 @@ public final class WorkerRest implements AutoCloseable {
         }
     }
 
-    /** It also sees the worker's own classes, which the launcher attaches to that bundle. */
+    /** This class loader also sees the worker's own classes, which the launcher attaches to the Kafka bundle. */
     private ClassLoader kafkaClassLoader() throws IOException {
         return Stream.of(context.getBundles()).filter(bundle -> KAFKA_BUNDLE.equals(bundle.getSymbolicName()))
                 .findFirst().orElseThrow(() -> new IOException("the bundle " + KAFKA_BUNDLE + " is missing"))
@@ -153,8 +153,8 @@ public final class WorkerRest implements AutoCloseable {
     }
 
     /**
-     * @param tls     of the listener; null for plain HTTP
-     * @param nodeTls of {@code http.listen}, which is the listener that nodes use among themselves
+     * @param tls     the TLS settings of this listener; null for plain HTTP
+     * @param nodeTls the TLS settings of {@code http.listen}, the listener for node-to-node requests
      */
     private record Policy(Filter filter, WorkerTls tls, WorkerTls nodeTls, NodeTokens tokens)
             implements ListenerPolicy {

@@ -58,7 +58,7 @@ final class WorkerTls {
         try {
             KeyStore keys = store(KEYSTORE);
             KeyManager[] keyManagers = keyManagers(keys);
-            // Without a trust store a worker trusts its own key store, and not the JDK's public authorities.
+            // Without a trust store a worker trusts its own key store, and not the JDK's public CAs.
             TrustManager[] trust = trustManagers(get(TRUSTSTORE + ".location", "").isEmpty() ? keys : store(TRUSTSTORE));
             this.server = context(keyManagers, trust);
             boolean checksHost = !settings.getOrDefault(IDENTIFICATION, "https").isBlank();
@@ -73,7 +73,7 @@ final class WorkerTls {
     }
 
     /**
-     * As on a worker, the settings with the prefix count alone if there are any; otherwise those without it do.
+     * As in Kafka Connect, uses only the prefixed settings if there are any, and the unprefixed ones otherwise.
      *
      * @param worker all settings
      * @throws IOException naming the setting that cannot be used
@@ -97,7 +97,7 @@ final class WorkerTls {
         return server;
     }
 
-    /** For requests to other nodes. */
+    /** Returns the context for requests to other nodes. */
     SSLContext client() {
         return client;
     }

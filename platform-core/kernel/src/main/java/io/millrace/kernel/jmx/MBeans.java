@@ -39,7 +39,7 @@ final class MBeans {
             try {
                 source.tell(found);
             } catch (RuntimeException | LinkageError failed) {
-                LOG.warn("{} cannot tell its meters", source.getClass().getName(), failed);
+                LOG.warn("cannot read the metrics of {}", source.getClass().getName(), failed);
             }
         }
         for (ObjectName name : Set.copyOf(beans.keySet())) {
@@ -60,7 +60,7 @@ final class MBeans {
             server.registerMBean(bean, name);
             beans.put(name, bean);
         } catch (InstanceAlreadyExistsException taken) {
-            LOG.debug("MBean {} is somebody else's", name);
+            LOG.debug("MBean {} is already registered by other code", name);
         } catch (JMException | RuntimeException refused) {
             LOG.warn("MBean {} cannot be registered: {}", name, refused.toString());
         }
@@ -71,7 +71,7 @@ final class MBeans {
         try {
             server.unregisterMBean(name);
         } catch (InstanceNotFoundException gone) {
-            LOG.debug("MBean {} is gone already", name);
+            LOG.debug("MBean {} is already unregistered", name);
         } catch (JMException | RuntimeException refused) {
             LOG.warn("MBean {} cannot be unregistered: {}", name, refused.toString());
         }

@@ -43,7 +43,7 @@ final class MeterBean implements DynamicMBean {
         } catch (RuntimeException | LinkageError failed) {
             throw new MBeanException(null, "attribute " + attribute + " cannot be read: " + failed);
         }
-        throw new AttributeNotFoundException("there is no attribute " + attribute);
+        throw new AttributeNotFoundException("attribute " + attribute + " does not exist");
     }
 
     private Collection<Facet> candidates(String attribute) {

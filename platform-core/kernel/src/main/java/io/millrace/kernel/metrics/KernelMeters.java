@@ -15,13 +15,13 @@ import org.osgi.framework.BundleContext;
 /** Bundles, plugins, class loaders that should be gone, and HTTP requests. */
 final class KernelMeters implements MeterSource {
 
-    private static final Meter BUNDLES = Meter.gauge("millrace_bundles", "Bundles of the framework by state.");
-    private static final Meter PLUGIN = Meter.state("millrace_plugin_state", "1 for the state a plugin is in.");
+    private static final Meter BUNDLES = Meter.gauge("millrace_bundles", "OSGi bundles by state.");
+    private static final Meter PLUGIN = Meter.state("millrace_plugin_state", "1 for the plugin's current state.");
     private static final Meter LOADERS = Meter.gauge("millrace_plugin_loaders_unreclaimed",
             "Class loaders of removed plugin versions that are still in memory; one that stays is a leak.");
-    private static final Meter SOURCE_FAILURES = Meter.counter("millrace_metrics_failures_total", "Readings of a meter or of a source of meters that failed.");
-    private static final Meter HTTP_REQUESTS = Meter.counter("millrace_http_requests_total", "Requests answered by the REST interface.");
-    private static final Meter HTTP_SECONDS = Meter.histogram("millrace_http_request_seconds", "Time from a request's head to its whole answer.", 1e-6);
+    private static final Meter SOURCE_FAILURES = Meter.counter("millrace_metrics_failures_total", "Failed reads of a metric or a metric source.");
+    private static final Meter HTTP_REQUESTS = Meter.counter("millrace_http_requests_total", "Requests handled by the REST API.");
+    private static final Meter HTTP_SECONDS = Meter.histogram("millrace_http_request_seconds", "Request latency, from receiving the headers to sending the complete response.", 1e-6);
 
     private final BundleContext context;
     private final PluginManager plugins;

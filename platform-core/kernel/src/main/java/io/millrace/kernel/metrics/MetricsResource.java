@@ -29,10 +29,10 @@ final class MetricsResource implements HttpResource, AutoCloseable {
     @Override
     public HttpAnswer handle(HttpCall call) {
         if (call.path().size() > 1) {
-            throw new HttpError(404, "nothing is served at /" + String.join("/", call.path()));
+            throw new HttpError(404, "no resource at /" + String.join("/", call.path()));
         }
         if (!call.method().equals("GET")) {
-            throw new HttpError(405, "method " + call.method() + " is not served at /metrics; GET scrapes");
+            throw new HttpError(405, "method " + call.method() + " is not allowed at /metrics; use GET");
         }
         String type = call.headers().getOrDefault("accept", "").contains("application/openmetrics-text") ? OPEN_METRICS : TEXT;
         // The registry's libraries look for their settings with the context class loader.

@@ -80,11 +80,11 @@ final class Scrape implements MultiCollector {
         private void read(Meter meter, Read read) {
             try {
                 if (RESERVED.stream().anyMatch(meter.name()::startsWith)) {
-                    throw new IllegalArgumentException("names that begin with " + RESERVED + " are the JVM's");
+                    throw new IllegalArgumentException("names that begin with " + RESERVED + " are reserved for JVM metrics");
                 }
                 Family family = families.computeIfAbsent(Family.baseName(meter), _ -> new Family(meter));
                 if (!family.fits(meter)) {
-                    throw new IllegalArgumentException("there is another kind of meter of that name");
+                    throw new IllegalArgumentException("a metric of another type has the same name");
                 }
                 read.into(family);
             } catch (RuntimeException | LinkageError e) {

@@ -52,7 +52,7 @@ final class Sources implements AutoCloseable {
     void failed(String what, Throwable cause) {
         failures.increment();
         if (reported.size() < 1000 && reported.add(what)) {
-            LOG.warn("{} cannot be measured, it is left out and not reported again: {}", what, cause.toString(), cause);
+            LOG.warn("{} cannot be measured and is omitted from the metrics (logged only once): {}", what, cause.toString(), cause);
         }
     }
 

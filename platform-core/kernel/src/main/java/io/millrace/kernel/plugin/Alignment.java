@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Brings one plugin of this node to what all nodes are to have, with the operations that an operator has. */
+/** Reconciles one local plugin with its cluster-wide desired state, using the same operations as an operator. */
 final class Alignment {
 
     private static final String TAG = "cluster";
@@ -18,7 +18,7 @@ final class Alignment {
     private final Installation installation;
     private final String name;
     private final SharedPlugin wanted;
-    /** Of what is not here yet. */
+    /** The downloaded files of the versions that are not installed here. */
     private final Map<Build, Path> files = new HashMap<>();
 
     Alignment(PluginStore store, Installation installation, String name, SharedPlugin wanted) {
@@ -28,7 +28,7 @@ final class Alignment {
         this.wanted = wanted;
     }
 
-    /** Gets the files that are missing; nothing changes yet. */
+    /** Downloads the missing files without changing any plugin. */
     void prepare(NeighbourFiles source, Path work) throws IOException, InterruptedException {
         if (wanted.current() != null && !isHere(wanted.current())) {
             files.put(wanted.current(), source.get(wanted.current(), work.resolve("current")));
@@ -71,18 +71,18 @@ final class Alignment {
         }
     }
 
-    /** The version that came with the distribution. */
+    /** Rolls back to the version that shipped with the distribution. */
     private void takeOwn(StoredPlugin stored) throws PluginException {
         if (stored == null || stored.origin() == Origin.OPERATOR) {
             StoredPlugin own = store.kept(name).stream().filter(plugin -> plugin.origin() == Origin.SHIPPED).findFirst()
-                    .orElseThrow(() -> new PluginException("the version that came with this node's distribution is not kept; update it from a file"));
+                    .orElseThrow(() -> new PluginException("the version that shipped with this node is no longer retained; update the plugin from a file"));
             installation.rollback(name, own.version());
         }
     }
 
     private Delivery delivery(Build build) {
         Path file = files.get(build);
-        // One that runs beside the current version may be what is wanted in its place.
+        // A version that is installed side by side may become the current one.
         return file != null ? new Delivery(file, build.content(), build.signature(), TAG)
                 : new Delivery(store.content(store.state().version(name, build.version()).orElseThrow()), "", build.signature(), TAG);
     }

@@ -99,10 +99,10 @@ final class BundleStage {
             throw e;
         } catch (PluginCall.StuckException e) {
             abandon(name, bundle, e);
-            throw new PluginException("plugin " + name + " " + bundle.getVersion() + " does not start: its activator " + e.getMessage(), e);
+            throw new PluginException("plugin " + name + " " + bundle.getVersion() + " failed to start: its activator " + e.getMessage(), e);
         } catch (ExecutionException | RuntimeException e) {
             uninstall(bundle);
-            throw new PluginException("plugin " + name + " " + bundle.getVersion() + " does not start: " + reason(e), e);
+            throw new PluginException("plugin " + name + " " + bundle.getVersion() + " failed to start: " + reason(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new PluginException("plugin " + name + ": interrupted while starting", e);
@@ -135,7 +135,7 @@ final class BundleStage {
         if (loader != null) {
             List<String> swept = new Sweep(plugin.name(), loader, plugin.classLoader()).run();
             if (!swept.isEmpty()) {
-                LOG.warn("{} left behind: {}", plugin, String.join("; ", swept));
+                LOG.warn("{} did not release these resources: {}", plugin, String.join("; ", swept));
             }
             Arrays.stream(context.getBundles()).map(BundleStage::loader).filter(Objects::nonNull).forEach(ClassLocks::sweep);
             retired.retire(plugin.name(), plugin.version(), loader, swept);
@@ -153,7 +153,7 @@ final class BundleStage {
                 return null;
             });
         } catch (PluginCall.StuckException e) {
-            LOG.error("{} does not stop: its activator {}", plugin, e.getMessage());
+            LOG.error("{} failed to stop: its activator {}", plugin, e.getMessage());
             if (e.thread().isAlive()) {
                 abandon(plugin.name(), plugin.bundle(), e);
                 return false;
@@ -218,7 +218,7 @@ final class BundleStage {
     }
 
     private static String missing(String type) {
-        return "class " + type + " is neither in the plugin nor offered by the platform; add the jar that has it to the plugin";
+        return "class " + type + " is neither in the plugin nor exported by the platform; add the jar that contains it to the plugin";
     }
 
     private List<ClassLoader> sharedLoaders() {

@@ -20,7 +20,7 @@ final class Hosts {
         try {
             host.arrived(plugin);
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("host {} failed on the arrival of {}", host.name(), plugin, e);
+            LOG.error("host {} failed to register {}", host.name(), plugin, e);
         }
     }
 
@@ -28,7 +28,7 @@ final class Hosts {
         try {
             host.withdraw(plugin);
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("host {} failed to let go of {}", host.name(), plugin, e);
+            LOG.error("host {} failed to release {}", host.name(), plugin, e);
         }
     }
 
@@ -64,7 +64,7 @@ final class Hosts {
             try {
                 host.handOver(candidate, current);
             } catch (PluginException | RuntimeException | LinkageError e) {
-                LOG.error("host {} failed to hand back from {} to {}", host.name(), candidate, current, e);
+                LOG.error("host {} failed to roll back from {} to {}", host.name(), candidate, current, e);
             }
         }
     }

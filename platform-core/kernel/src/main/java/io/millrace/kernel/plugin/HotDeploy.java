@@ -67,7 +67,7 @@ public final class HotDeploy implements HealthCheck, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.error("the folder {} is not watched any more: {}", folder, e.getMessage(), e);
+            LOG.error("stopped watching the deploy directory {}: {}", folder, e.getMessage(), e);
         }
     }
 
@@ -81,7 +81,7 @@ public final class HotDeploy implements HealthCheck, AutoCloseable {
             } catch (PluginException notYet) {
                 if (!told.equals(notYet.getMessage())) {
                     told = notYet.getMessage();
-                    LOG.warn("the folder {} is not looked through yet: {}", folder, told);
+                    LOG.warn("cannot scan the deploy directory {} yet: {}", folder, told);
                 }
                 Thread.sleep(EVERY);
             }
@@ -105,7 +105,7 @@ public final class HotDeploy implements HealthCheck, AutoCloseable {
                 remember();
             }
         } catch (IOException e) {
-            LOG.warn("the folder {} cannot be looked through now: {}", folder, e.toString());
+            LOG.warn("cannot scan the deploy directory {}: {}", folder, e.toString());
         }
     }
 
@@ -147,17 +147,17 @@ public final class HotDeploy implements HealthCheck, AutoCloseable {
             if (!plugins.isStored(plugin)) {
                 info = plugins.install(delivery);
             } else if (plugins.isStored(plugin, file)) {
-                LOG.debug("{} is installed already", file);
+                LOG.debug("{} is already installed", file);
                 return plugin;
             } else {
                 info = plugins.update(plugin, delivery);
             }
             failures.remove(name);
-            LOG.info("plugin {} {} comes from {}", info.name(), info.version(), file);
+            LOG.info("plugin {} {} deployed from {}", info.name(), info.version(), file);
             return info.name();
         } catch (PluginException | IOException e) {
             failures.put(name, Objects.toString(e.getMessage(), e.toString()));
-            LOG.error("{} is not deployed: {}", file, e.getMessage());
+            LOG.error("cannot deploy {}: {}", file, e.getMessage());
             return "";
         }
     }
@@ -165,11 +165,11 @@ public final class HotDeploy implements HealthCheck, AutoCloseable {
     private void gone(String file, String plugin) {
         try {
             plugins.remove(plugin);
-            LOG.info("plugin {} goes with its file {}", plugin, file);
+            LOG.info("plugin {} removed because its file {} was deleted", plugin, file);
         } catch (UnknownPluginException e) {
-            LOG.debug("plugin {} has gone before its file", plugin);
+            LOG.debug("plugin {} was removed before its file was deleted", plugin);
         } catch (PluginException e) {
-            LOG.error("plugin {} does not go with its file {}: {}", plugin, file, e.getMessage());
+            LOG.error("cannot remove plugin {} after its file {} was deleted: {}", plugin, file, e.getMessage());
         }
     }
 

@@ -102,7 +102,7 @@ final class Installation {
                 operation.step(Step.STORED);
                 slot.runBeside(started);
                 hosts.tell(started);
-                LOG.info("{} installed beside {}", started, slot.info() == null ? "nothing that runs" : slot.info().version());
+                LOG.info("{} installed alongside {}", started, slot.info() == null ? "no running version" : slot.info().version());
                 return infoOf(slot, plugin.version());
             }));
         });
@@ -139,7 +139,7 @@ final class Installation {
                     throw new UnknownPluginException(name);
                 }
                 throw new PluginException("plugin " + name + (version == null ? " has no earlier version" : " has no earlier version " + version)
-                        + " that is kept" + (kept.isEmpty() ? "" : " (there is " + String.join(", ", kept.stream().map(StoredPlugin::version).toList())
+                        + " that is retained" + (kept.isEmpty() ? "" : " (retained: " + String.join(", ", kept.stream().map(StoredPlugin::version).toList())
                         + ")") + "; update it from a file instead");
             }
             StoredPlugin target = found.get();
@@ -203,12 +203,12 @@ final class Installation {
             if (!same) {
                 stage.remove(candidate);
             }
-            operation.step(Step.ROLLED_BACK, current == null ? "" : current.version() + " runs on");
+            operation.step(Step.ROLLED_BACK, current == null ? "" : current.version() + " keeps running");
             refused(plugin, e);
             throw e;
         }
         operation.step(Step.STORED);
-        LOG.info("{} replaces {}", candidate, current == null ? "nothing that ran" : current.version());
+        LOG.info("{} replaces {}", candidate, current == null ? "no running version" : current.version());
         candidate.told().addAll(involved);
         slot.run(candidate);
         hosts.tell(candidate);
@@ -257,7 +257,7 @@ final class Installation {
             StoredPlugin stored = store.state().version(name, version).orElseThrow(() -> new UnknownPluginException(name + " " + version));
             if (stored.equals(store.state().plugins().get(name))) {
                 throw new PluginException("plugin " + name + " " + version + " is the current version; update " + name
-                        + " or roll it back to replace that, or remove " + name + " with all of its versions");
+                        + " or roll it back to replace this version, or remove " + name + " with all of its versions");
             }
             write(name, () -> store.removeBeside(stored));
             operation.about(name, version);
@@ -307,7 +307,7 @@ final class Installation {
             operation.step(Step.DONE);
             return result;
         } catch (IOException e) {
-            throw new IllegalStateException("slots wrap what the file system says", e);
+            throw new IllegalStateException("unexpected I/O error: Slots should have wrapped it", e);
         } catch (PluginException | RuntimeException e) {
             operation.step(Step.FAILED, Objects.toString(e.getMessage(), e.toString()));
             throw e;

@@ -32,7 +32,7 @@ final class Intake {
     /** What the plugin in the file is called, read without more work than needed. */
     String nameOf(Path file) throws PluginException {
         if (!Files.exists(file)) {
-            throw new PluginException("there is no file " + file + "; name a bundle, a jar, or a zip, tar.gz or folder of jars");
+            throw new PluginException("file " + file + " does not exist; specify a bundle, a jar, or a zip, tar.gz or directory of jars");
         }
         try {
             String name = new PluginArchive(file, file.getFileName().toString(), limits).name();
@@ -50,7 +50,7 @@ final class Intake {
         String source = StagedPlugin.sha256(file);
         if (!delivery.sha256().isEmpty() && !delivery.sha256().equals(source)) {
             throw new PluginException(what + " has SHA-256 " + source + ", expected " + delivery.sha256()
-                    + "; it was changed or cut on its way, send it again");
+                    + "; it was modified or truncated in transit, upload it again");
         }
         if (origin != Origin.SHIPPED) {
             Signatures.Verdict verdict = signatures.judge(what, source, delivery.signature());
@@ -68,7 +68,7 @@ final class Intake {
 
     static void requireGoodName(String name, Path file) throws PluginException {
         if (!NAME.matcher(name).matches()) {
-            throw new PluginException("the plugin in " + file.getFileName() + " calls itself '" + name
+            throw new PluginException("the plugin in " + file.getFileName() + " has the invalid name '" + name
                     + "'; a name is up to 128 letters, digits, '.', '_' and '-'");
         }
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Files of plugins, from this node's store or from another node that has them. */
+/** Fetches plugin files from the local store or from another node. */
 final class NeighbourFiles {
 
     private static final Duration PART_LIMIT = Duration.ofSeconds(30);
@@ -29,8 +29,8 @@ final class NeighbourFiles {
     }
 
     /**
-     * @param folder to be made, for the file
-     * @throws IOException if no node that is there has it, naming them
+     * @param directory the target directory, which this method creates
+     * @throws IOException if no live node has the file; the message lists the nodes
      */
     Path get(Build build, Path folder) throws IOException, InterruptedException {
         Path file = Files.createDirectories(folder).resolve(Path.of(build.file()).getFileName());
@@ -47,8 +47,8 @@ final class NeighbourFiles {
                 reasons.add(e.getMessage());
             }
         }
-        throw new IOException("no node gives the file of version " + build.version() + ": "
-                + (reasons.isEmpty() ? "no other one is there" : String.join("; ", reasons)));
+        throw new IOException("cannot download the file of version " + build.version() + ": "
+                + (reasons.isEmpty() ? "no other node is live" : String.join("; ", reasons)));
     }
 
     private void fetch(ClusterNode node, Build build, Path file) throws IOException, InterruptedException {

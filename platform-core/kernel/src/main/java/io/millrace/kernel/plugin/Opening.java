@@ -49,7 +49,7 @@ final class Opening {
             throw new PluginException("interrupted while plugins were starting; nothing was changed", e);
         }
         if (closed) {
-            throw new PluginException("the platform is stopping; nothing was changed");
+            throw new PluginException("the node is stopping; nothing was changed");
         }
         if (!open) {
             throw new PluginException(broken);

@@ -61,8 +61,8 @@ final class PluginCall {
             String place = place(thread);
             thread.interrupt();
             thread.join(INTERRUPT_MS);
-            throw new StuckException("has not returned within " + limitMs + " ms, it was " + place
-                    + (thread.isAlive() ? " and does not heed an interrupt" : ""), thread);
+            throw new StuckException("did not return within " + limitMs + " ms, it was " + place
+                    + (thread.isAlive() ? " and ignores interrupts" : ""), thread);
         }
     }
 

@@ -186,7 +186,7 @@ final class PluginStore {
             throw unreadable(e.getMessage().lines().findFirst().orElse(""), e);
         }
         if (root.path("format").asInt() != 1) {
-            throw unreadable("its format is '" + root.path("format").asText() + "', this version of Millrace knows 1", null);
+            throw unreadable("its format is '" + root.path("format").asText() + "', but this version of Millrace supports only 1", null);
         }
         try {
             SortedMap<String, StoredPlugin> plugins = new TreeMap<>();
@@ -216,7 +216,7 @@ final class PluginStore {
 
     private IOException unreadable(String why, Exception cause) {
         return new IOException("plugin list " + list() + " cannot be read: " + why
-                + "; mend it, or move it away and install the plugins again", cause);
+                + "; repair it, or move it away and install the plugins again", cause);
     }
 
     private void deleteUnused() {

@@ -82,13 +82,13 @@ final class Resolution {
                     }
                 }
                 yield offered.isEmpty()
-                        ? "it needs package " + name + range + ", which nobody offers; put the library that has it into the plugin"
-                        : "it needs package " + name + range + ", but what is offered is " + String.join(", ", offered)
+                        ? "it needs package " + name + range + ", which no bundle exports; add the library that contains it to the plugin"
+                        : "it needs package " + name + range + ", but the exported version is " + String.join(", ", offered)
                                 + "; build the plugin against that version";
             }
             case JAVA -> "it needs Java " + range.strip() + ", this is Java " + Runtime.version().feature()
                     + "; run the platform on that Java or build the plugin for this one";
-            default -> "it needs " + requirement.getNamespace() + " " + filter + ", which nobody offers; install the bundle that does first";
+            default -> "it needs " + requirement.getNamespace() + " " + filter + ", which no bundle provides; first install a bundle that provides it";
         };
     }
 
@@ -118,7 +118,7 @@ final class Resolution {
             bundle.start(Bundle.START_TRANSIENT);
             return "it resolves now; try again";
         } catch (BundleException e) {
-            return "its needs contradict each other: " + e.getMessage();
+            return "its requirements conflict: " + e.getMessage();
         }
     }
 }

@@ -90,7 +90,7 @@ final class Restoration {
             stage.clear();
             opened = true;
         } catch (IOException e) {
-            LOG.error("no plugin is started: {}", e.getMessage());
+            LOG.error("cannot start any plugin: {}", e.getMessage());
             opening.failed(e.getMessage());
             return false;
         }
@@ -116,14 +116,14 @@ final class Restoration {
             work = store.workFolder();
             StagedPlugin staged = intake.stage(Delivery.of(file), stored == null ? null : name, Origin.SHIPPED, work, new Operation(events, "", name));
             store.put(staged.plugin(), staged.bundle(), stored == null ? Kind.INSTALLED : Kind.UPDATED);
-            LOG.info("plugin {} {} comes with the distribution", staged.plugin().name(), staged.plugin().version());
+            LOG.info("plugin {} {} ships with the distribution", staged.plugin().name(), staged.plugin().version());
         } catch (IOException | PluginException e) {
             if (isOver()) {
-                LOG.debug("plugin {} is not taken over, the platform is stopping", name, e);
+                LOG.debug("plugin {} is not installed because the node is stopping", name, e);
                 return;
             }
             String detail = "shipped file " + file + ": " + e.getMessage();
-            LOG.error("plugin {} is not taken over: {}", name, detail);
+            LOG.error("cannot install the shipped plugin {}: {}", name, detail);
             String failed = name;
             slots.locked(failed, slot -> slot.current() == null && slot.fail(failed, "", detail));
         } finally {
@@ -140,7 +140,7 @@ final class Restoration {
             hosts.tell(started);
         } catch (PluginException | IOException e) {
             if (isOver()) {
-                LOG.debug("plugin {} is not started, the platform is stopping", plugin.name(), e);
+                LOG.debug("plugin {} is not started because the node is stopping", plugin.name(), e);
             } else if (slot.fail(plugin.name(), plugin.version(), e.getMessage())) {
                 LOG.error("{}", e.getMessage());
             }
@@ -154,7 +154,7 @@ final class Restoration {
             hosts.tell(started);
         } catch (PluginException | IOException e) {
             if (isOver()) {
-                LOG.debug("plugin {} is not started, the platform is stopping", plugin.name(), e);
+                LOG.debug("plugin {} is not started because the node is stopping", plugin.name(), e);
             } else if (slot.failBeside(plugin.name(), plugin.version(), e.getMessage())) {
                 LOG.error("{}", e.getMessage());
             }

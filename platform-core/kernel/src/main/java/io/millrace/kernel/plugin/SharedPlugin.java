@@ -5,22 +5,23 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What all nodes of a cluster are to have of one plugin.
+ * The cluster-wide desired state of one plugin. Replicated as JSON, so the component names are fixed.
  *
- * @param removed whether it is to be nowhere
- * @param current null if each node has its own, which came with its distribution
- * @param beside  further versions
+ * @param removed whether the plugin is removed from all nodes
+ * @param current the current version; null if each node uses the version that shipped with it
+ * @param beside  additional versions that are installed side by side
  */
 record SharedPlugin(boolean removed, Build current, List<Build> beside) {
 
     /**
      * One version.
      *
-     * @param source    SHA-256 of the file that was handed in at the first node
-     * @param content   SHA-256 of the file that the other nodes install: that one if it is signed, or else the bundle that was made of it
-     * @param file      what that file is called in messages, and a plain plugin after it
-     * @param size      of that file
-     * @param signature what came with it, or empty
+     * @param source    SHA-256 of the file that was uploaded to the first node
+     * @param content   SHA-256 of the file that the other nodes install: the upload if it is signed, otherwise the
+     *                  bundle built from it
+     * @param file      that file's name, which appears in messages and also names a plain (non-OSGi) plugin
+     * @param size      that file's size in bytes
+     * @param signature the signature that came with the upload, or empty
      */
     record Build(String version, String source, String content, String file, long size, String signature) {
 
@@ -30,7 +31,7 @@ record SharedPlugin(boolean removed, Build current, List<Build> beside) {
                     handedIn ? content.getFileName().toString() : plugin.name() + "-" + plugin.version() + ".jar", size, plugin.signature());
         }
 
-        /** Whether the stored one is this: made here or at another node, of the file or of the bundle. */
+        /** Whether the stored plugin is this build, on whichever node it was built, from the upload or the bundle. */
         boolean is(StoredPlugin stored) {
             return stored.version().equals(version)
                     && (stored.source().equals(source) || stored.source().equals(content) || stored.file().equals(content + ".jar"));
@@ -41,7 +42,7 @@ record SharedPlugin(boolean removed, Build current, List<Build> beside) {
         beside = beside == null ? List.of() : List.copyOf(beside);
     }
 
-    /** Whether a node that has this has to do nothing. */
+    /** Whether a node in the given state is already in sync. */
     boolean is(DesiredState state, String name) {
         StoredPlugin stored = state.plugins().get(name);
         if (removed || stored == null) {

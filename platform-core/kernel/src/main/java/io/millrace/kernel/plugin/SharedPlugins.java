@@ -33,38 +33,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has all nodes of a cluster run the same plugins. A value that they share says for each plugin what there is to be; whoever has something else
- * follows it, with files of a node that has them. A plugin that is changed here is told to the others, and what they say of it to who changed it.
+ * Keeps the plugins of all nodes in sync. A replicated value holds each plugin's desired state. A node that differs
+ * from it downloads the files from another node and reconciles. A local change is published to the other nodes, and
+ * their errors are returned to the caller.
  */
 public final class SharedPlugins implements HealthCheck {
 
-    /** Kind of the shared values, by the plugin's name. */
+    /** The kind of the replicated values, which are keyed by plugin name. */
     private static final String KIND = "plugin";
     private static final Logger LOG = LoggerFactory.getLogger(SharedPlugins.class);
-    /** Later releases may tell more. */
+    /** Later releases may add fields. */
     private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    /** For all that an update does, with the limits that connectors have to stop and start. */
+    /** Covers a whole update, including the timeouts for stopping and starting connectors. */
     private static final Duration FOLLOW_LIMIT = Duration.ofSeconds(90);
-    /** Nodes see a change one after the other, a moment apart. */
+    /** A change reaches the nodes at slightly different times. */
     private static final Duration NEWS_LIMIT = Duration.ofSeconds(5);
 
     /**
-     * Why this node does not have what it should.
+     * The reason why a plugin on this node is out of sync.
      *
-     * @param value   that it could not follow
-     * @param passing whether it may work later, without anybody doing anything
+     * @param value     the desired state that could not be applied
+     * @param retriable whether a retry may succeed without operator action
      */
     private record Failure(byte[] value, String reason, boolean passing) {}
 
     private final PluginStore store;
     private final Installation installation;
     private final Neighbours neighbours;
-    /** Held by who follows; nobody changes plugins for somebody here meanwhile. */
+    /** Held while reconciling, to exclude local plugin changes. */
     private final Lock changing;
-    /** Plugins that were changed here and that the others do not know of yet, with the number of changes. */
+    /** The number of unpublished local changes, by plugin name. */
     private final Map<String, Integer> owed = new ConcurrentHashMap<>();
     private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
-    /** One plugin at a time, so that nothing is fetched twice. */
+    /** Serializes reconciliation, so that no file is downloaded twice. */
     private final ReentrantLock following = new ReentrantLock();
     private final ReentrantLock news = new ReentrantLock();
     private final Condition changed = news.newCondition();
@@ -76,15 +77,15 @@ public final class SharedPlugins implements HealthCheck {
         this.changing = changing;
     }
 
-    /** The plugin was changed here, and is not to be changed back. */
+    /** Records a local change, so that reconciliation does not revert it. */
     void owe(String name) {
         owed.merge(name, 1, Integer::sum);
     }
 
     /**
-     * Has the others follow a change that is {@linkplain #owe owed}, and waits for them.
+     * Publishes a {@linkplain #owe local change} and waits until the other nodes have applied it.
      *
-     * @return a sentence for each that did not, with the reason
+     * @return an error message for each node that did not apply it
      */
     List<String> tell(String name) {
         Cluster cluster = neighbours.cluster();
@@ -94,11 +95,11 @@ public final class SharedPlugins implements HealthCheck {
         try {
             publish(cluster, name);
         } catch (RuntimeException e) {
-            LOG.warn("the other nodes do not know yet how plugin {} is now: {}", name, e.getMessage());
-            return List.of("the other nodes do not know of it and follow when enough of them are there: " + e.getMessage());
+            LOG.warn("cannot publish the change of plugin {} to the other nodes, will retry: {}", name, e.getMessage());
+            return List.of("not yet published to the other nodes, which will apply the change once a quorum is available: " + e.getMessage());
         }
         byte[] value = cluster.values(KIND).get(name);
-        // A name has letters, digits, '.', '_' and '-'.
+        // A plugin name needs no URL encoding: it has only letters, digits, '.', '_' and '-'.
         String target = "/plugins/" + name + "/follow?value=" + digest(value == null ? new byte[0] : value);
         Map<Integer, String> answers = new ConcurrentSkipListMap<>();
         List<Thread> calls = neighbours.others().stream()
@@ -108,7 +109,7 @@ public final class SharedPlugins implements HealthCheck {
                 call.join();
             }
         } catch (InterruptedException e) {
-            // The others follow by themselves.
+            // The other nodes reconcile on their own.
             Thread.currentThread().interrupt();
         }
         answers.values().forEach(why -> LOG.warn("plugin {} is {}", name, why));
@@ -118,10 +119,10 @@ public final class SharedPlugins implements HealthCheck {
     private Optional<String> follow(ClusterNode node, String target) {
         try {
             HttpResponse<byte[]> answer = neighbours.call(node, "POST", target, Map.of(), BodyPublishers.noBody(), FOLLOW_LIMIT);
-            return answer.statusCode() / 100 == 2 ? Optional.empty() : Optional.of("not on " + Neighbours.name(node) + ": "
-                    + JSON.readTree(answer.body()).path("message").asText("it answered " + answer.statusCode()));
+            return answer.statusCode() / 100 == 2 ? Optional.empty() : Optional.of("not applied on " + Neighbours.name(node) + ": "
+                    + JSON.readTree(answer.body()).path("message").asText("HTTP status " + answer.statusCode()));
         } catch (IOException e) {
-            return Optional.of("not on all nodes: " + e.getMessage() + "; it follows as soon as it can");
+            return Optional.of("not applied on all nodes: " + e.getMessage() + "; that node will catch up when it can");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
@@ -163,7 +164,7 @@ public final class SharedPlugins implements HealthCheck {
         return Build.of(plugin, content, Files.size(content));
     }
 
-    /** Something in the cluster may have changed. Does not block. */
+    /** Signals that the cluster state may have changed. Does not block. */
     public void changed() {
         news.lock();
         try {
@@ -174,9 +175,9 @@ public final class SharedPlugins implements HealthCheck {
     }
 
     /**
-     * Brings this node to what all are to have, and tells the others what only this one knows.
+     * Publishes local changes and reconciles all local plugins with their desired state.
      *
-     * @return whether trying again later may bring more
+     * @return whether to retry later
      */
     public boolean follow() throws InterruptedException {
         Cluster cluster = neighbours.cluster();
@@ -195,7 +196,7 @@ public final class SharedPlugins implements HealthCheck {
             try {
                 publish(cluster, name);
             } catch (RuntimeException e) {
-                LOG.warn("the other nodes do not know yet how plugin {} is here: {}", name, e.getMessage());
+                LOG.warn("cannot publish the state of plugin {} to the other nodes, will retry: {}", name, e.getMessage());
                 later = true;
             }
         }
@@ -209,21 +210,21 @@ public final class SharedPlugins implements HealthCheck {
     }
 
     /**
-     * Another node has changed the plugin and waits until it is so here, too.
+     * Reconciles one plugin on request of the node that changed it, which waits for the result.
      *
-     * @param digest of the value that says so
-     * @throws PluginException why not
+     * @param digest the digest of the desired state to wait for
+     * @throws PluginException if the change cannot be applied
      */
     public void follow(String name, String digest) throws PluginException, InterruptedException {
         Cluster cluster = neighbours.cluster();
         if (cluster == null) {
-            throw new PluginException("this node is alone and follows nobody");
+            throw new PluginException("this node is not part of a multi-node cluster");
         }
         long left = NEWS_LIMIT.toNanos();
         news.lock();
         try {
             while (!digest.equals(digest(cluster.values(KIND).getOrDefault(name, new byte[0]))) && left > 0) {
-                // Not for all of it: a change may have been told just before.
+                // Waits in short steps, because the signal may have come just before the wait.
                 left -= TimeUnit.MILLISECONDS.toNanos(100) - Math.max(0, changed.awaitNanos(TimeUnit.MILLISECONDS.toNanos(100)));
             }
         } finally {
@@ -264,10 +265,10 @@ public final class SharedPlugins implements HealthCheck {
             alignment.prepare(new NeighbourFiles(store, neighbours), work);
             changing.lock();
             try {
-                // Somebody may have changed it here while the files came.
+                // The plugin may have changed during the download.
                 if (!owed.containsKey(name) && Arrays.equals(value, cluster.values(KIND).get(name))) {
-                    // Plugin code runs here, and leaves things on its thread.
-                    OwnThread.call("plugin-follow", () -> {
+                    // Uses a separate thread, because plugin code can leave thread-local state behind.
+                    OwnThread.call("plugin-sync", () -> {
                         alignment.run();
                         return null;
                     });
@@ -276,12 +277,12 @@ public final class SharedPlugins implements HealthCheck {
                 changing.unlock();
             }
             failures.remove(name);
-            LOG.info("plugin {} follows the other nodes", name);
+            LOG.info("plugin {} is now in sync with the other nodes", name);
         } catch (PluginException | IOException e) {
             Failure failure = new Failure(value, Objects.toString(e.getMessage(), e.toString()), e instanceof IOException);
             Failure before = failures.put(name, failure);
             if (before == null || !before.reason.equals(failure.reason)) {
-                LOG.warn("plugin {} is not as on the other nodes: {}", name, failure.reason);
+                LOG.warn("plugin {} is out of sync with the other nodes: {}", name, failure.reason);
             }
         } finally {
             if (work != null) {
@@ -297,8 +298,8 @@ public final class SharedPlugins implements HealthCheck {
     @Override
     public List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
-        failures.forEach((name, failure) -> findings.add(new Finding("shared plugin", name, State.DEGRADED, "not as on the other nodes: "
-                + failure.reason + (failure.passing ? "; it is tried again" : "; when that is mended, update it again at any node"))));
+        failures.forEach((name, failure) -> findings.add(new Finding("shared plugin", name, State.DEGRADED, "out of sync with the other nodes: "
+                + failure.reason + (failure.passing ? "; will retry" : "; fix the cause, then update the plugin again on any node"))));
         return findings;
     }
 }

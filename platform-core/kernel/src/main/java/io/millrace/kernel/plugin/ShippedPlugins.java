@@ -34,7 +34,7 @@ final class ShippedPlugins {
                 try (Stream<Path> children = Files.list(folder)) {
                     children.filter(ShippedPlugins::mayBePlugin).sorted().forEach(files::add);
                 } catch (IOException e) {
-                    LOG.error("folder of shipped plugins {} cannot be read: {}; what was taken over from it before still runs", folder,
+                    LOG.error("cannot read the directory of shipped plugins {}: {}; plugins installed from it earlier keep running", folder,
                             e.toString());
                 }
             }

@@ -86,8 +86,8 @@ final class Signatures {
                     + " if you trust it (trusted: " + (keys.isEmpty() ? "none" : String.join(", ", keys.keySet())) + ")");
         }
         if (!isBy(key.key(), parts[1], source)) {
-            throw new PluginException(what + ": its signature by " + key.name() + " does not fit the file; it is not what " + key.name()
-                    + " signed, get it again from where it was published");
+            throw new PluginException(what + ": its signature by " + key.name() + " does not match the file; this is not the file that " + key.name()
+                    + " signed, download it again from its publisher");
         }
         return new Verdict("signed by " + key.name(), "");
     }
@@ -133,11 +133,11 @@ final class Signatures {
                     PublicKey key = KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
                     keys.put(id(encoded), new Trusted(file.getFileName().toString().replaceFirst("\\.pub$", ""), key));
                 } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-                    LOG.error("trusted key {} cannot be read and is passed over: {}", file, e.getMessage());
+                    LOG.error("trusted key {} cannot be read and is skipped: {}", file, e.getMessage());
                 }
             }
         } catch (IOException e) {
-            throw new PluginException("the folder of trusted keys " + trusted + " cannot be read: " + e.getMessage(), e);
+            throw new PluginException("the directory of trusted keys " + trusted + " cannot be read: " + e.getMessage(), e);
         }
         return keys;
     }

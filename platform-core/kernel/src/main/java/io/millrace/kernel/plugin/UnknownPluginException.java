@@ -8,6 +8,6 @@ public final class UnknownPluginException extends PluginException {
     private static final long serialVersionUID = 1L;
 
     UnknownPluginException(String name) {
-        super("plugin " + name + " is not installed; GET /plugins or 'millrace plugin list' names those that are");
+        super("plugin " + name + " is not installed; GET /plugins or 'millrace plugin list' shows the installed plugins");
     }
 }

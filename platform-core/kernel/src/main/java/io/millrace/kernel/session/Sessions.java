@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Sessions by the secrets that browsers have of them. One ends when it was not used for a while, after half a day in any case, and when its user has newer ones
- * or there are too many. Times are {@link System#nanoTime}'s. Not thread-safe.
+ * Browser sessions, looked up by their secret. A session expires after the idle timeout or after 12 hours. The least
+ * recently used one is evicted when its user, or the node, has too many. Times are {@link System#nanoTime} values. Not
+ * thread-safe.
  */
 public final class Sessions {
 
@@ -24,26 +25,26 @@ public final class Sessions {
     private static final int SECRET_BYTES = 32;
 
     /**
-     * One user at one browser.
+     * One user's session in one browser.
      *
-     * @param user  without the type of a principal
-     * @param stamp what the user's password was known by; with another one the session is over
+     * @param user  the user name, without the principal type
+     * @param stamp the user's credential version at login; the session is invalid once it changes
      */
     public record Session(String user, String stamp, long began, long used) {
     }
 
     private final long longestIdle;
     private final RandomGenerator random;
-    /** By what is made of the secret, so that nobody learns it from how long a look takes; the one that was used longest ago first. */
+    /** Keyed by the secret's hash, to prevent timing attacks on the lookup. Least recently used first. */
     private final Map<String, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** @param random one that nobody can foresee */
+    /** @param random must be cryptographically secure */
     public Sessions(long longestIdle, RandomGenerator random) {
         this.longestIdle = longestIdle;
         this.random = random;
     }
 
-    /** @return the new session's secret, which can stand in a cookie */
+    /** @return the new session's secret, which is a valid cookie value */
     public String begin(String user, String stamp, long now) {
         sessions.values().removeIf(session -> isOver(session, now));
         List<String> own = new ArrayList<>();
@@ -64,7 +65,7 @@ public final class Sessions {
         return secret;
     }
 
-    /** Looking is using it. */
+    /** Looks up a session and resets its idle timer. */
     public Optional<Session> find(String secret, long now) {
         String id = id(secret);
         Session session = sessions.get(id);

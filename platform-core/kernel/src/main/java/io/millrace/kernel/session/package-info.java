@@ -1,2 +1,2 @@
-/** Who has logged in with a browser. */
+/** Browser sessions. */
 package io.millrace.kernel.session;

@@ -15,12 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The nodes of the cluster and how the partitions fare on them, as this node sees it. */
+/** Reports the cluster's nodes and partition health as this node sees them. */
 public final class ClusterStatus implements HealthCheck {
 
-    /** Kind of the shared values that tell since when nodes are gone, by their ids. */
+    /** The kind of the replicated values that hold when each node went offline, by node id. */
     private static final String GONE = "gone";
-    /** Of a node that is gone all replicas lag, and they may be thousands. */
+    /** An offline node can leave thousands of partitions under-replicated. */
     private static final int MOST_LAGGING = 20;
 
     private final Neighbours neighbours;
@@ -32,9 +32,9 @@ public final class ClusterStatus implements HealthCheck {
     }
 
     /**
-     * The cluster may have changed: has one node write down for all who has gone, and when.
+     * Records which nodes are offline and since when. Only the live node with the lowest id writes.
      *
-     * @throws RuntimeException if the nodes cannot agree on it now
+     * @throws RuntimeException if there is no quorum
      */
     public void look() {
         Cluster cluster = neighbours.cluster();
@@ -49,7 +49,7 @@ public final class ClusterStatus implements HealthCheck {
         }
     }
 
-    /** @return empty if nobody wrote it down */
+    /** @return empty if no time is recorded */
     private static String since(Cluster cluster, ClusterNode node) {
         byte[] since = cluster.values(GONE).get(Integer.toString(node.id()));
         return since == null ? "" : new String(since, StandardCharsets.UTF_8);
@@ -92,10 +92,10 @@ public final class ClusterStatus implements HealthCheck {
         for (ClusterNode node : cluster.nodes()) {
             if (!node.live()) {
                 findings.add(new Finding("node", Integer.toString(node.id()), State.DEGRADED, node.id() == self
-                        ? "this node does not hear enough of the others, and leads nothing; start those that are gone, or mend the network"
-                        : Neighbours.name(node) + " is gone" + (since(cluster, node).isEmpty() ? "" : " since " + since(cluster, node))
-                        + "; start it again with the data folder that it had"
-                        + (hasQuorum ? ", or, if it never comes back, have Kafka's 'kafka-cluster unregister --id " + node.id() + "' forget it" : "")));
+                        ? "this node cannot reach a quorum and leads no partition; start the nodes that are down, or fix the network"
+                        : Neighbours.name(node) + " is offline" + (since(cluster, node).isEmpty() ? "" : " since " + since(cluster, node))
+                        + "; restart it with its data directory"
+                        + (hasQuorum ? ", or remove it permanently with Kafka's 'kafka-cluster unregister --id " + node.id() + "'" : "")));
             }
         }
         Replication replication = cluster.replication();
@@ -104,10 +104,10 @@ public final class ClusterStatus implements HealthCheck {
             String waiting = switch (replication.awaited().size()) {
                 case 0 -> "no running replica is known to have all acknowledged records";
                 case 1 -> "start node " + awaited + ", which has their records";
-                default -> "start the nodes " + awaited + ", which have their records";
+                default -> "start nodes " + awaited + ", which have their records";
             };
             findings.add(new Finding("partitions", "without leader", State.DEGRADED, replication.leaderless() + " of " + replication.partitions()
-                    + " partitions can be neither read nor written; " + waiting + ". To go on with the running replicas, and lose what they lack, run"
+                    + " partitions are offline; " + waiting + ". To continue with the running replicas and lose the records that they lack, run"
                     + " 'millrace cluster elect --unclean'"));
         }
         return findings;

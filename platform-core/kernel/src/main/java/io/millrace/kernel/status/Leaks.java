@@ -69,7 +69,7 @@ final class Leaks {
         Path file = folder.resolve("heap-" + clock.instant().toString().replace(':', '-') + ".hprof").toAbsolutePath();
         HotSpotDiagnosticMXBean diagnostics = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         if (diagnostics == null) {
-            throw new HttpError(501, "this JVM writes no heap dumps; run the platform on a HotSpot JDK");
+            throw new HttpError(501, "this JVM cannot write heap dumps; run the platform on a HotSpot JDK");
         }
         diagnostics.dumpHeap(file.toString(), true);
         return file;

@@ -120,7 +120,7 @@ public final class PluginsResource implements Upload {
     }
 
     private static HttpError nothingAt(List<String> path) {
-        return new HttpError(404, "nothing is served at /" + String.join("/", path));
+        return new HttpError(404, "no resource at /" + String.join("/", path));
     }
 
     private HttpAnswer all(HttpCall call) throws IOException, PluginException {
@@ -128,7 +128,7 @@ public final class PluginsResource implements Upload {
             case "GET" -> json(200, plugins.list());
             case "POST" -> json(201, received(call, call.parameter("beside").map(Boolean::parseBoolean).orElse(false)
                     ? plugins::installBeside : plugins::install));
-            default -> throw new HttpError(405, "method " + call.method() + " is not served at /plugins; GET lists, POST installs");
+            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /plugins; use GET to list or POST to install");
         };
     }
 
@@ -140,8 +140,8 @@ public final class PluginsResource implements Upload {
             case "DELETE" -> {
                 yield removed(name, null);
             }
-            default -> throw new HttpError(405, "method " + call.method() + " is not served at /plugins/" + name
-                    + "; GET tells, PUT updates, DELETE removes");
+            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /plugins/" + name
+                    + "; use GET to describe, PUT to update or DELETE to remove");
         };
     }
 
@@ -152,7 +152,7 @@ public final class PluginsResource implements Upload {
             case "DELETE" -> {
                 yield removed(name, version);
             }
-            default -> throw new HttpError(405, "method " + call.method() + " is not served here; GET tells, DELETE removes the version");
+            default -> throw new HttpError(405, "method " + call.method() + " is not allowed here; use GET to describe or DELETE to remove the version");
         };
     }
 
@@ -163,7 +163,7 @@ public final class PluginsResource implements Upload {
 
     private HttpAnswer part(HttpCall call, String sha256) throws IOException, PluginException {
         require("GET", call);
-        Path file = plugins.content(sha256).orElseThrow(() -> new HttpError(404, "no plugin here has the file " + sha256));
+        Path file = plugins.content(sha256).orElseThrow(() -> new HttpError(404, "no plugin on this node has the file " + sha256));
         try (InputStream in = Files.newInputStream(file)) {
             in.skipNBytes(Math.min(number(call, "from"), Files.size(file)));
             return new HttpAnswer(200, Map.of("Content-Type", "application/octet-stream"), in.readNBytes(PART_BYTES));
@@ -174,7 +174,7 @@ public final class PluginsResource implements Upload {
         require("POST", call);
         SharedPlugins shared = plugins.shared();
         if (shared == null) {
-            throw new HttpError(503, "this node is still starting; it follows the others by itself then");
+            throw new HttpError(503, "this node is still starting; it will synchronize its plugins afterwards");
         }
         shared.follow(name, call.parameter("value").orElse(""));
         return HttpAnswer.empty(204);
@@ -215,7 +215,7 @@ public final class PluginsResource implements Upload {
         return switch (call.method()) {
             case "GET" -> json(200, leaks.now());
             case "POST" -> json(200, leaks.collected(call.parameter("dump").map(Boolean::parseBoolean).orElse(false)));
-            default -> throw new HttpError(405, "method " + call.method() + " is not served at /plugins/leaks; GET tells, POST collects garbage before");
+            default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /plugins/leaks; use GET, or POST to run a garbage collection first");
         };
     }
 
@@ -230,7 +230,7 @@ public final class PluginsResource implements Upload {
 
     private static void require(String method, HttpCall call) {
         if (!call.method().equals(method)) {
-            throw new HttpError(405, "method " + call.method() + " is not served at /" + String.join("/", call.path()) + "; it is " + method);
+            throw new HttpError(405, "method " + call.method() + " is not allowed at /" + String.join("/", call.path()) + "; use " + method);
         }
     }
 
@@ -241,7 +241,7 @@ public final class PluginsResource implements Upload {
     private PluginInfo received(HttpCall call, DeliveryUse use) throws IOException, PluginException {
         String fileName = call.parameter("filename").orElse("plugin.jar");
         if (!FILE_NAME.matcher(fileName).matches()) {
-            throw new HttpError(400, "filename '" + fileName + "' is not a plain file name; send the name alone, without its folder, and at most 200 letters");
+            throw new HttpError(400, "filename '" + fileName + "' is not a plain file name; send a name of at most 200 characters, without a directory");
         }
         Files.createDirectories(uploads);
         Path folder = Files.createTempDirectory(uploads, "upload");

@@ -70,10 +70,10 @@ public final class StatusResource implements HttpResource, AutoCloseable {
     public HttpAnswer handle(HttpCall call) throws IOException {
         boolean isKafka = call.path().equals(List.of("status", "kafka"));
         if (call.path().size() > 1 && !isKafka) {
-            throw new HttpError(404, "nothing is served at /" + String.join("/", call.path()));
+            throw new HttpError(404, "no resource at /" + String.join("/", call.path()));
         }
         if (!call.method().equals("GET")) {
-            throw new HttpError(405, "method " + call.method() + " is not served at /status; GET tells the status");
+            throw new HttpError(405, "method " + call.method() + " is not allowed at /status; use GET");
         }
         if (isKafka) {
             return kafka();

@@ -32,7 +32,7 @@ public final class ClassLocks {
                 }
             }
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.debug("the framework's notes of threads that defined classes stay: {}", e.toString());
+            LOG.debug("cannot clear the framework's references to threads that defined classes: {}", e.toString());
         }
     }
 }

@@ -13,6 +13,6 @@ final class Handlers {
             return List.of();
         }
         Thread.setDefaultUncaughtExceptionHandler(null);
-        return List.of("default handler of uncaught exceptions " + handler.getClass().getName());
+        return List.of("default uncaught exception handler " + handler.getClass().getName());
     }
 }

@@ -74,7 +74,7 @@ final class NeighbourClass {
             return (Function<Driver, Enumeration<Driver>>) MethodHandles.privateLookupIn(neighbour, MethodHandles.lookup())
                     .defineClass(bytes).getConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("nothing can be defined beside " + neighbour.getName() + ": " + e, e);
+            throw new IllegalStateException("cannot define a class in the package of " + neighbour.getName() + ": " + e, e);
         }
     }
 }

@@ -45,7 +45,7 @@ public final class Sweep {
         try {
             found.addAll(sweep.get());
         } catch (RuntimeException | LinkageError e) {
-            LOG.warn("plugin {}: what it left behind may stay: {}", plugin, e.toString());
+            LOG.warn("plugin {}: cleanup failed, so its resources may leak: {}", plugin, e.toString());
         }
     }
 }

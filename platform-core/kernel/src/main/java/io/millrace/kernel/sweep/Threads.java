@@ -33,7 +33,7 @@ final class Threads {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            found.add((thread.isVirtual() ? "virtual thread " + thread.threadId() + " " : "thread ") + thread.getName() + (thread.isAlive() ? ", which does not end and keeps the plugin in memory" : ""));
+            found.add((thread.isVirtual() ? "virtual thread " + thread.threadId() + " " : "thread ") + thread.getName() + (thread.isAlive() ? ", which does not stop and keeps the plugin in memory" : ""));
         }
         return found;
     }

@@ -34,7 +34,7 @@ class EntranceTest {
     private Entrance entrance;
     private final Map<String, String> stamps = new HashMap<>();
 
-    /** Users are called by the one operation that they may do; root may do all. Everybody's password is "right". */
+    /** Each user is named after its only allowed operation; root may do everything. Every password is "right". */
     private record Users(Map<String, String> stamps) implements Access {
 
         @Override
@@ -161,7 +161,7 @@ class EntranceTest {
         String cookie = cookie(entrance.beginSession("root", "right", "127.0.0.1"));
         assertThatThrownBy(() -> browse("DELETE", "plugins/some", Map.of("cookie", cookie))).isInstanceOfSatisfying(HttpError.class,
                 refused -> assertThat(refused.status()).isEqualTo(403));
-        // Whether the origin is this node's is looked at before.
+        // The listener checks the origin's value earlier.
         assertThatCode(() -> browse("DELETE", "plugins/some", Map.of("cookie", cookie, "origin", "https://localhost:8083"))).doesNotThrowAnyException();
     }
 

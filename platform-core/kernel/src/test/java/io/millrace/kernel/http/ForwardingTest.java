@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.launch.Framework;
 
-/** Two nodes, the second of which looks after "painting". */
+/** Two nodes; node 2 is the leader for the role "painting". */
 class ForwardingTest {
 
     private static final int LARGEST_BODY = 1000;
@@ -65,7 +65,7 @@ class ForwardingTest {
         }
     }
 
-    /** Tells what has come. */
+    /** Echoes the request. */
     private record Painting(int node) implements HttpResource {
 
         @Override
@@ -83,7 +83,7 @@ class ForwardingTest {
             try (InputStream body = call.body()) {
                 String told = "node " + node + ": " + call.method() + " " + call.path() + " " + call.query() + " "
                         + call.headers().get("content-type") + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
-                return new HttpAnswer(202, Map.of("Content-Type", "text/x-told", "Location", "/pictures/1"), told.getBytes(StandardCharsets.UTF_8));
+                return new HttpAnswer(202, Map.of("Content-Type", "text/x-echo", "Location", "/pictures/1"), told.getBytes(StandardCharsets.UTF_8));
             }
         }
     }
@@ -102,7 +102,7 @@ class ForwardingTest {
                 .header("Content-Type", "text/x-colour"));
         assertThat(answer.body()).isEqualTo("node 2: PATCH [pictures, a/b] {size=[x y, 2]} text/x-colour grün");
         assertThat(answer.statusCode()).isEqualTo(202);
-        assertThat(answer.headers().firstValue("content-type")).hasValue("text/x-told");
+        assertThat(answer.headers().firstValue("content-type")).hasValue("text/x-echo");
         assertThat(answer.headers().firstValue("location")).hasValue("/pictures/1");
         assertThat(answer.headers().allValues("date")).hasSize(1);
         assertThat(send(first("/pictures")).body()).startsWith("node 2: GET [pictures]");
@@ -130,23 +130,23 @@ class ForwardingTest {
     void whereNobodyCanAnswerTheSentenceNamesTheNodeAndWhatToDo() throws Exception {
         cluster.give("painting", 1);
         cluster.isLive(1, false);
-        assertUnavailable(send(first("/pictures")), "node 1 (node1:9092) looks after 'painting' and does not hear the other nodes", "start those");
+        assertUnavailable(send(first("/pictures")), "node 1 (node1:9092) is the leader for 'painting' but cannot reach the other nodes", "start the nodes");
         cluster.isLive(1, true);
         cluster.give("painting", 2);
         listeners.getLast().close();
-        assertUnavailable(send(first("/pictures")), "node 2 (node2:9092) does not answer at " + listeners.getLast().address(), "try again");
+        assertUnavailable(send(first("/pictures")), "node 2 (node2:9092) is unreachable at " + listeners.getLast().address(), "try again");
     }
 
     @Test
     void aRequestIsLedOnOnce() throws Exception {
         HttpResponse<String> second = send(first("/pictures").header("Millrace-Node", "test-cluster/1"));
-        assertUnavailable(second, "node 1 is asked by another node", "node 2 (node2:9092) does", "try again");
+        assertUnavailable(second, "node 1 received a forwarded request", "the leader is node 2 (node2:9092)", "try again");
     }
 
     @Test
     void anAddressThatLeadsToAnotherNodeIsTold() throws Exception {
         cluster.put(Neighbours.ADDRESSES, "2", listeners.getFirst().address().getBytes(StandardCharsets.UTF_8));
-        assertUnavailable(send(first("/pictures")), "this request is for node 2 of its cluster and came to node 1", "http.listen");
+        assertUnavailable(send(first("/pictures")), "this request is for node 2 of its cluster but reached node 1", "http.listen");
     }
 
     private static void assertUnavailable(HttpResponse<String> answer, String... parts) {

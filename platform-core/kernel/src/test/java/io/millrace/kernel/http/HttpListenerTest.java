@@ -133,7 +133,7 @@ class HttpListenerTest {
         HttpResponse<String> gone = send(to("/jobs"));
         assertThat(gone.statusCode()).isEqualTo(404);
         assertThat(gone.headers().firstValue("Content-Type")).hasValue("application/json");
-        assertThat(gone.body()).isEqualTo("{\"error_code\":404,\"message\":\"nothing is served at /jobs\"}");
+        assertThat(gone.body()).isEqualTo("{\"error_code\":404,\"message\":\"no resource at /jobs\"}");
     }
 
     @Test
@@ -271,7 +271,7 @@ class HttpListenerTest {
     void aTakenPortIsToldInOneLineWithTheMend() {
         assertThatThrownBy(() -> HttpListener.open(framework.getBundleContext(), listener.address(), LARGEST_BODY))
                 .isInstanceOf(IOException.class).hasMessageStartingWith("http.listen=" + listener.address() + " cannot be bound (")
-                .hasMessageEndingWith("stop what uses the port, or set http.listen to another one").hasMessageNotContaining("\n");
+                .hasMessageEndingWith("stop the process that uses the port, or set http.listen to another port").hasMessageNotContaining("\n");
     }
 
     private String raw(String request) throws IOException {

@@ -27,12 +27,12 @@ class NodeClientTest {
         return client.send("node 2", "127.0.0.1:" + port, "GET", "/slow", Map.of(), BodyPublishers.noBody(), LIMIT);
     }
 
-    /** The system takes connections of a process that is paused. */
+    /** The OS still accepts connections for a paused process. */
     @Test
     void aNodeThatTakesTheConnectionAndDoesNothingIsGivenUpLongBeforeTheLimit() throws Exception {
         try (ServerSocket paused = new ServerSocket(0, 10, InetAddress.getLoopbackAddress()); NodeClient client = new NodeClient(null, Duration.ofMillis(100), Duration.ofMillis(100))) {
             assertThatThrownBy(() -> send(client, paused.getLocalPort())).isInstanceOf(IOException.class)
-                    .hasMessage("node 2 has stopped answering at 127.0.0.1:" + paused.getLocalPort());
+                    .hasMessage("node 2 stopped responding at 127.0.0.1:" + paused.getLocalPort());
         }
     }
 

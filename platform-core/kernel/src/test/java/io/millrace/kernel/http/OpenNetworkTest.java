@@ -7,7 +7,7 @@ import io.millrace.api.health.HealthCheck.Finding;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Looks at configurations only: nothing is bound. */
+/** Checks configurations only and binds no socket. */
 class OpenNetworkTest {
 
     private static boolean isBeyond(String listen) {
@@ -32,6 +32,6 @@ class OpenNetworkTest {
 
     @Test
     void oneThatWasSoBeforeGoesOnAndSaysIt() throws IOException {
-        assertThat(OpenNetwork.of("0.0.0.0:8083", false, true).findings()).singleElement().extracting(Finding::detail).asString().contains("without a login");
+        assertThat(OpenNetwork.of("0.0.0.0:8083", false, true).findings()).singleElement().extracting(Finding::detail).asString().contains("without authentication");
     }
 }

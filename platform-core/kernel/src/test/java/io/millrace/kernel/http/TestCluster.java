@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.osgi.framework.BundleContext;
 
-/** What nodes agree on, in memory. The Kafka address of node N is {@code nodeN:9092}. */
+/** In-memory cluster state. The Kafka address of node N is {@code nodeN:9092}. */
 public final class TestCluster {
 
     private final SortedMap<Integer, Boolean> live = new ConcurrentSkipListMap<>();
@@ -25,7 +25,7 @@ public final class TestCluster {
     private volatile Replication replication = new Replication(0, Map.of(), 0, 0, Set.of());
     private volatile List<Lagging> lagging = List.of();
 
-    /** The node of that framework is there, with the services that a broker registers. */
+    /** Adds a live node and registers a broker's services in its framework. */
     public void join(int id, BundleContext context) {
         live.put(id, true);
         context.registerService(Cluster.class, new View(id), null);
@@ -92,7 +92,7 @@ public final class TestCluster {
         @Override
         public void put(String kind, String name, byte[] value) {
             if (!live.get(self)) {
-                throw new IllegalStateException("too few nodes are there");
+                throw new IllegalStateException("no quorum");
             }
             TestCluster.this.put(kind, name, value);
         }

@@ -15,7 +15,7 @@ import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a worker's REST settings refuse. {@code WorkerFileIT} runs them on real nodes. */
+/** Validation of a worker's REST settings. {@code WorkerFileIT} tests them on real nodes. */
 class WorkerSettingsTest {
 
     private static final String PREFIX = "listeners.https.";

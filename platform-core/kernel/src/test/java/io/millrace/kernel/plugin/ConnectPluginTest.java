@@ -151,7 +151,7 @@ class ConnectPluginTest {
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip))) {
             out.putNextEntry(new ZipEntry("README.md"));
         }
-        assertThatThrownBy(() -> platform.plugins.install(zip)).hasMessageStartingWith("empty.zip holds no jar");
+        assertThatThrownBy(() -> platform.plugins.install(zip)).hasMessageStartingWith("empty.zip contains no jar");
     }
 
     private static void assertConnectorsWork(Plugin plugin) throws Exception {

@@ -71,7 +71,7 @@ class GuardedPluginTest {
     void virtualThreadsGoWithThePlugin() throws Exception {
         call("virtual threads");
         List<String> swept = assertSwept("virtual thread");
-        assertThat(swept).hasSize(4).noneMatch(text -> text.contains("does not end"));
+        assertThat(swept).hasSize(4).noneMatch(text -> text.contains("does not stop"));
     }
 
     /** And with them its class loader. */

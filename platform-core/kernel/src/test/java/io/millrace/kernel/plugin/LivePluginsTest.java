@@ -137,8 +137,8 @@ class LivePluginsTest {
             Path file = PluginJar.bundle("needy", "1.0.0").header("Import-Package", "org.absent;version=\"[3.1,4)\",java.util")
                     .writeTo(temp.resolve("needy.jar"));
             assertThatThrownBy(() -> platform.plugins.install(file)).isInstanceOf(PluginException.class).hasMessage(
-                    "plugin needy 1.0.0 does not resolve: it needs package org.absent [3.1.0,4.0.0), which nobody offers; "
-                            + "put the library that has it into the plugin");
+                    "plugin needy 1.0.0 does not resolve: it needs package org.absent [3.1.0,4.0.0), which no bundle exports; "
+                            + "add the library that contains it to the plugin");
             assertThat(platform.plugins.list()).isEmpty();
             assertThat(platform.pluginBundles()).isEmpty();
         }
@@ -150,7 +150,7 @@ class LivePluginsTest {
             Path file = PluginJar.bundle("old", "1.0.0").header("Import-Package", "org.slf4j;version=\"[1.5,1.6)\"")
                     .writeTo(temp.resolve("old.jar"));
             assertThatThrownBy(() -> platform.plugins.install(file))
-                    .hasMessageContaining("org.slf4j [1.5.0,1.6.0), but what is offered is 2.0.20 by org.apache.felix.framework");
+                    .hasMessageContaining("org.slf4j [1.5.0,1.6.0), but the exported version is 2.0.20 by org.apache.felix.framework");
         }
     }
 
@@ -168,7 +168,7 @@ class LivePluginsTest {
         try (Platform platform = Platform.in(temp.resolve("data"))) {
             Path file = PluginJar.bundle("broken", "1.0.0").header("Import-Package", "org.osgi.framework").with(FailingActivator.class)
                     .header("Bundle-Activator", FailingActivator.class.getName()).writeTo(temp.resolve("broken.jar"));
-            assertThatThrownBy(() -> platform.plugins.install(file)).hasMessage("plugin broken 1.0.0 does not start: no licence key");
+            assertThatThrownBy(() -> platform.plugins.install(file)).hasMessage("plugin broken 1.0.0 failed to start: no licence key");
             assertThat(platform.pluginBundles()).isEmpty();
         }
     }

@@ -105,7 +105,7 @@ class SharedPluginsTest {
         first.plugins().update("connect-greeter", PluginJar.plain().with(Node.class).writeTo(temp.resolve("other-2.0.jar")));
         assertThat(second.versions()).containsExactly("connect-greeter 2.0.0");
         assertThat(first.plugins().shared().follow()).isFalse();
-        assertThat(first.plugins().history("connect-greeter")).as("nothing comes back to the node that was asked").hasSize(2);
+        assertThat(first.plugins().history("connect-greeter")).as("the originating node does not apply its own change again").hasSize(2);
     }
 
     @Test
@@ -118,7 +118,7 @@ class SharedPluginsTest {
         assertThat(second.versions()).containsExactly("greeter 1.0.0");
         cluster.isLive(2, false);
         Path baker = PluginJar.bundle("baker", "1.0.0").writeTo(temp.resolve("baker.jar"));
-        assertThat(first.plugins().install(baker).detail()).as("who is not there is not waited for").isEmpty();
+        assertThat(first.plugins().install(baker).detail()).as("an offline node is not waited for").isEmpty();
         first.plugins().remove("greeter");
         assertThat(second.versions()).containsExactly("greeter 1.0.0");
         cluster.isLive(2, true);
@@ -132,8 +132,8 @@ class SharedPluginsTest {
         Node second = start(2);
         first.plugins().install(greeter("1.0.0"));
         cluster.isLive(1, false);
-        assertThat(first.plugins().update("greeter", greeter("2.0.0")).detail()).contains("too few nodes are there");
-        assertThat(first.plugins().shared().follow()).as("it is to be tried again").isTrue();
+        assertThat(first.plugins().update("greeter", greeter("2.0.0")).detail()).contains("no quorum");
+        assertThat(first.plugins().shared().follow()).as("a retry is needed").isTrue();
         assertThat(first.versions()).containsExactly("greeter 2.0.0");
         cluster.isLive(1, true);
         assertThat(first.plugins().shared().follow()).isFalse();
@@ -149,7 +149,7 @@ class SharedPluginsTest {
         Node strict = start(2, new PluginRules(3, 5_000, "require", keys));
         Path file = PluginJar.plain().with(Platform.class).writeTo(temp.resolve("sink-1.0.0.jar"));
         PluginInfo unsigned = first.plugins().install(file);
-        assertThat(unsigned.detail()).startsWith("not on node 2 (node2:9092): plugin file sink-1.0.0.jar is not signed");
+        assertThat(unsigned.detail()).startsWith("not applied on node 2 (node2:9092): plugin file sink-1.0.0.jar is not signed");
         assertThat(strict.versions()).isEmpty();
         assertThat(strict.plugins().shared().findings()).extracting(Finding::name).containsExactly("sink");
         first.plugins().remove("sink");

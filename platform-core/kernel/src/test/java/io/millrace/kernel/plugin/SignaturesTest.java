@@ -69,8 +69,8 @@ class SignaturesTest {
     @EnumSource(value = Signatures.Policy.class, names = {"WARN", "REQUIRE"})
     void aFileThatIsNotWhatWasSignedIsRefusedEvenWhereUnsignedOnesAreNot(Signatures.Policy policy) throws Exception {
         trustAcme();
-        assertThatThrownBy(() -> judge(policy, SOURCE.replace('2', '3'), signature)).hasMessageContaining("by acme does not fit the file");
-        assertThatThrownBy(() -> judge(policy, SOURCE, signature.substring(0, 20) + "AAAA")).hasMessageContaining("does not fit the file");
+        assertThatThrownBy(() -> judge(policy, SOURCE.replace('2', '3'), signature)).hasMessageContaining("by acme does not match the file");
+        assertThatThrownBy(() -> judge(policy, SOURCE, signature.substring(0, 20) + "AAAA")).hasMessageContaining("does not match the file");
     }
 
     @Test

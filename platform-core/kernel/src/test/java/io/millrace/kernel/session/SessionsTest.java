@@ -15,7 +15,7 @@ class SessionsTest {
 
     private static final long IDLE = 1_000;
 
-    /** Against what one would write down of each: whoever is found was there, and there are never many. */
+    /** Compares the sessions with a model of each one's last use. */
     @Test
     void aSessionIsGoodAsLongAsItIsUsed() {
         long seed = Seed.get();

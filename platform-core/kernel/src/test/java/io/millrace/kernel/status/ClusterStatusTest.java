@@ -84,10 +84,10 @@ class ClusterStatusTest {
         cluster.fares(new Replication(5, Map.of(1, 2), 5, 3, Set.of(2)));
         assertThat(told()).contains("\"live\":false,\"gone_since\":\"2026-05-04T12:00:00Z\"");
         assertThat(status.findings()).extracting(finding -> finding.state() + " " + finding.detail()).containsExactly(
-                "DEGRADED node 2 (node2:9092) is gone since 2026-05-04T12:00:00Z; start it again with the data folder that it had, or, if it never comes"
-                        + " back, have Kafka's 'kafka-cluster unregister --id 2' forget it",
-                "DEGRADED 3 of 5 partitions can be neither read nor written; start node 2, which has their records. To go on with the running replicas,"
-                        + " and lose what they lack, run 'millrace cluster elect --unclean'");
+                "DEGRADED node 2 (node2:9092) is offline since 2026-05-04T12:00:00Z; restart it with its data directory, or remove it"
+                        + " permanently with Kafka's 'kafka-cluster unregister --id 2'",
+                "DEGRADED 3 of 5 partitions are offline; start node 2, which has their records. To continue with the running replicas"
+                        + " and lose the records that they lack, run 'millrace cluster elect --unclean'");
         cluster.isLive(2, true);
         status.look();
         assertThat(told()).contains("\"live\":true,\"gone_since\":\"\"");
