@@ -10,49 +10,49 @@ import org.apache.kafka.clients.consumer.internals.AutoOffsetResetStrategy;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 
 /**
- * Which engine runs a topology.
+ * The engine that runs a topology: Millrace's or Kafka Streams itself.
  *
- * @param isOwn  whether it is the platform's
- * @param reason if it is not; empty if nothing else was to be expected
+ * @param isMillrace whether Millrace's engine runs it
+ * @param reason     why Kafka Streams runs it; empty for Millrace's engine
  */
 record Choice(boolean isOwn, String reason) {
 
     static final String KEY = "engine";
     private static final String HOSTED = "kafka-streams";
-    /** Only Kafka's clients do what these say. Each may have the name of a client before it. */
+    /** Settings that only Kafka's own clients implement. Each may have a client prefix such as {@code producer.}. */
     private static final List<String> OF_CLIENTS = List.of("interceptor.classes", "metric.reporters", "compression.type", "partitioner.class", "max.request.size",
             "default.client.supplier", "exclude.internal.topics");
-    /** Up to which number the platform's engine takes a setting, from 1 on. */
+    /** The maximum value of each setting that Millrace's engine supports. The minimum is 1. */
     private static final Map<String, Integer> MOST = Map.of("commit.interval.ms", 60_000, "num.stream.threads", 64);
 
-    /** @throws PluginException if the user asks for what there is not, or for what cannot be */
+    /** @throws PluginException if the configured engine is unknown or cannot run the topology */
     static Choice of(Settings settings, InternalTopologyBuilder topology) throws PluginException {
         String asked = settings.values().getOrDefault(KEY, "auto");
         return switch (asked) {
             case "auto" -> obstacle(settings, topology).map(obstacle -> new Choice(false, ", because " + obstacle)).orElse(new Choice(true, ""));
-            case HOSTED -> new Choice(false, ", as the job's config asks for");
+            case HOSTED -> new Choice(false, ", as set in the job's config");
             case FlowProgram.ENGINE -> {
                 Optional<String> obstacle = obstacle(settings, topology);
                 if (obstacle.isPresent()) {
-                    throw new PluginException("job " + settings.job() + " asks for the engine " + FlowProgram.ENGINE + ", which cannot run it, because "
-                            + obstacle.get() + "; take " + KEY + " out of its config");
+                    throw new PluginException("job " + settings.job() + " is configured for the engine " + FlowProgram.ENGINE + ", which cannot run it because "
+                            + obstacle.get() + "; remove the setting " + KEY + " from its config");
                 }
                 yield new Choice(true, "");
             }
-            default -> throw new PluginException("job " + settings.job() + ": " + KEY + " is \"" + asked + "\"; it should be auto, " + FlowProgram.ENGINE + " or "
+            default -> throw new PluginException("job " + settings.job() + ": " + KEY + " is \"" + asked + "\"; it must be auto, " + FlowProgram.ENGINE + " or "
                     + HOSTED);
         };
     }
 
-    /** What only Kafka Streams itself can do. */
+    /** Describes the first feature that only Kafka Streams itself supports, or returns empty if none is used. */
     private static Optional<String> obstacle(Settings settings, InternalTopologyBuilder topology) {
         for (String pattern : PatternSources.withOtherBeginnings(topology)) {
-            return Optional.of("the source of " + pattern + " begins to read neither at the first record nor at the last");
+            return Optional.of("the source of " + pattern + " has an offset reset strategy other than earliest or latest");
         }
         for (String topic : topology.fullSourceTopicNames()) {
             AutoOffsetResetStrategy reset = topology.offsetResetStrategy(topic);
             if (reset != null && reset != AutoOffsetResetStrategy.EARLIEST && reset != AutoOffsetResetStrategy.LATEST) {
-                return Optional.of("the source of " + topic + " begins to read " + reset);
+                return Optional.of("the source of " + topic + " has the offset reset strategy " + reset);
             }
         }
         return settings.values().entrySet().stream().sorted(Map.Entry.comparingByKey()).filter(setting -> isHosted(setting.getKey(), setting.getValue())).findFirst()
@@ -72,7 +72,7 @@ record Choice(boolean isOwn, String reason) {
         return OF_CLIENTS.stream().anyMatch(one -> key.equals(one) || key.endsWith("." + one) && !key.startsWith("topic."));
     }
 
-    /** For people. */
+    /** Returns the first line of the job's plan. */
     String line() {
         return "Engine: " + (isOwn ? FlowProgram.ENGINE : HOSTED + reason);
     }

@@ -16,21 +16,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The nodes of a cluster as instances of one Kafka Streams application. Their members of the application's group and their transactions tell which node they are
- * of, so that the others need not wait for the sessions of one that died. Thread-safe.
+ * Treats the nodes of a cluster as the instances of one Kafka Streams application. Each node's
+ * {@code group.instance.id} and transactional ids identify the node. When a node dies, the others can therefore remove
+ * its group members and abort its transactions without waiting for a timeout. Thread-safe.
  */
 final class Instances {
 
     private static final String UUID_FORM = "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}";
     private static final Pattern OF_PROCESS = Pattern.compile("-" + UUID_FORM + "(?=-\\d+$)");
-    /** How soon an instance hears that tasks move, and how long the others wait for one that nobody knows to be gone. */
+    /** The heartbeat bounds how soon a rebalance is noticed. The session timeout covers undetected node failures. */
     private static final String HEARTBEAT_MILLIS = "500";
     private static final String SESSION_MILLIS = "10000";
 
     private final Supplier<Cluster> cluster;
     private final IntSupplier self;
 
-    /** @param cluster null while there is no broker */
+    /** @param cluster returns null while no broker is available */
     Instances(Supplier<Cluster> cluster, IntSupplier self) {
         this.cluster = cluster;
         this.self = self;
@@ -46,7 +47,7 @@ final class Instances {
         return known == null ? Set.of() : known.nodes().stream().filter(ClusterNode::live).map(ClusterNode::id).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** What Kafka Streams is told besides. */
+    /** Adds the settings for static group membership if this node is part of a cluster. */
     void configure(String job, Properties properties) {
         if (areSeveral()) {
             properties.put("main.consumer.group.instance.id", member(job, self.getAsInt()));
@@ -61,7 +62,7 @@ final class Instances {
         return job + "-node-" + node;
     }
 
-    /** Kafka Streams' own has the id of the process, which changes. */
+    /** Replaces the process id in a Kafka Streams transactional id, which can change, by one derived from the node id. */
     String transactionalId(String given) {
         return areSeveral() ? OF_PROCESS.matcher(given).replaceFirst("-" + process(self.getAsInt())) : given;
     }
@@ -70,13 +71,13 @@ final class Instances {
         return UUID.nameUUIDFromBytes(("node " + node).getBytes(StandardCharsets.US_ASCII)).toString();
     }
 
-    /** Whether a member of the job's group, or a transaction of it, is of another node that is there. */
+    /** Returns whether a member id or transactional id of the job belongs to another live node. */
     boolean isOfAnother(String job, String id) {
         int own = self.getAsInt();
         return live().stream().filter(node -> node != own).anyMatch(node -> id.startsWith(member(job, node) + "-") || id.startsWith(job + "-" + process(node) + "-"));
     }
 
-    /** Has one of the nodes that are left do something when one is gone. */
+    /** Runs a cleanup on the live node with the lowest id whenever a node goes offline. */
     Subscription onLoss(Runnable cleaning) {
         Cluster known = cluster.get();
         if (known == null) {
@@ -87,7 +88,7 @@ final class Instances {
             Set<Integer> now = live();
             boolean isLess = !now.containsAll(before.getAndSet(now));
             if (isLess && !now.isEmpty() && Collections.min(now) == self.getAsInt()) {
-                Thread.ofVirtual().name("after the loss of a node").start(cleaning);
+                Thread.ofVirtual().name("streams-node-loss-cleanup").start(cleaning);
             }
         });
     }

@@ -7,7 +7,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.streams.processor.internals.DefaultKafkaClientSupplier;
 
-/** Kafka Streams' clients: they write to the logs of this process where that can be done, and are Kafka's own else. */
+/** Supplies Kafka Streams with in-process producers where possible, and with Kafka's own clients otherwise. */
 final class ProcessClients extends DefaultKafkaClientSupplier {
 
     private final LocalLogs logs;

@@ -7,13 +7,14 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** What this node keeps of a job's state beside its topics. */
+/** The directory that holds a job's local state on this node. */
 record StateFolder(Path path) {
 
     /**
-     * The state is built anew from its changelogs: to what is here, deletions may be missing that are in no log any more.
+     * Deletes the local state, so that it is restored from the changelogs. Local state may have missed tombstones that
+     * compaction has since removed.
      *
-     * @return how many bytes the tasks had here; global tables are on disk always
+     * @return the size of the tasks' state in bytes, excluding global tables, which are always on disk
      */
     long delete(String job) {
         if (!Files.isDirectory(path)) {
@@ -28,8 +29,8 @@ record StateFolder(Path path) {
             }
             return bytes;
         } catch (IOException | UncheckedIOException e) {
-            throw new IllegalStateException("old state of job " + job + " in " + path + " cannot be removed: " + e
-                    + "; remove the folder and restart the job", e);
+            throw new IllegalStateException("cannot delete the stale state of job " + job + " in " + path + ": " + e
+                    + "; delete the directory and restart the job", e);
         }
     }
 }

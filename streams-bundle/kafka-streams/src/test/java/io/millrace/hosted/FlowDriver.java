@@ -34,7 +34,7 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 
-/** Runs a topology's real tasks over topics in memory, on the calling thread. What is not committed is lost in a {@link #crash}. */
+/** Runs a topology's real tasks on the calling thread, over in-memory topics. A {@link #crash} loses uncommitted work. */
 final class FlowDriver implements AutoCloseable {
 
     private Flow flow;
@@ -50,7 +50,10 @@ final class FlowDriver implements AutoCloseable {
 
     private record Sent(TopicPartition to, SimpleRecord record) {}
 
-    /** @param inputs partitions of the topics that others make; @param heapBytes for the state */
+    /**
+     * @param inputs    the partition count of each source topic
+     * @param heapBytes the heap budget for state
+     */
     FlowDriver(Supplier<Topology> program, Settings settings, Map<String, Integer> inputs, long heapBytes) throws ReflectiveOperationException {
         counts.putAll(inputs);
         StreamsConfig config = new StreamsConfig(settings.properties());
@@ -83,7 +86,7 @@ final class FlowDriver implements AutoCloseable {
         start();
     }
 
-    /** After a commit, topics of others come, go if they get no partitions, or grow. */
+    /** Commits, then creates, expands or deletes source topics, and restarts. A partition count of 0 deletes a topic. */
     void change(Map<String, Integer> inputs) {
         commit();
         counts.putAll(inputs);
@@ -93,7 +96,7 @@ final class FlowDriver implements AutoCloseable {
         crash();
     }
 
-    /** What the flow waits for with the topics that there are; empty if it runs. */
+    /** Describes what the flow is waiting for. Returns an empty string if it is running. */
     String lacks() {
         return flow.lacks(topic -> counts.containsKey(topic) ? OptionalInt.of(counts.get(topic)) : OptionalInt.empty()).orElse("");
     }
@@ -158,7 +161,7 @@ final class FlowDriver implements AutoCloseable {
         log(at(topic, Output.BY_KEY, key)).add(new SimpleRecord(timestamp, key, value, headers));
     }
 
-    /** Processes until nothing is left: always the oldest record of all, and a commit after it, as Kafka's driver does. */
+    /** Processes all input in timestamp order and commits after each record, like Kafka's TopologyTestDriver. */
     void drain() {
         while (true) {
             deliver();
@@ -184,7 +187,7 @@ final class FlowDriver implements AutoCloseable {
         }
     }
 
-    /** Processes what was committed so far, without a commit. */
+    /** Processes the input committed so far, without committing. */
     void process() {
         deliver();
         tasks.forEach(task -> task.process(Integer.MAX_VALUE));
@@ -206,7 +209,7 @@ final class FlowDriver implements AutoCloseable {
         }
     }
 
-    /** Makes results, changes of state and positions durable, all of them. */
+    /** Commits the output, the state changes and the input offsets atomically. */
     void commit() {
         tasks.forEach(Task::flush);
         open.forEach(sent -> log(sent.to()).add(sent.record()));
@@ -221,19 +224,19 @@ final class FlowDriver implements AutoCloseable {
         }
     }
 
-    /** The clock's time, in ms since 1970. */
+    /** Advances the wall clock to the given time in epoch milliseconds. */
     void tick(long now) {
         tasks.forEach(task -> task.tick(now));
     }
 
-    /** Loses everything that is not committed, and starts again from what is. */
+    /** Discards all uncommitted work and restarts from the last commit. */
     void crash() {
         close();
         open.clear();
         start();
     }
 
-    /** All that was committed to a topic, partition by partition. */
+    /** Returns the committed records of a topic, ordered by partition. */
     List<SimpleRecord> read(String topic) {
         return topics.keySet().stream().filter(partition -> partition.topic().equals(topic)).sorted(Comparator.comparingInt(TopicPartition::partition))
                 .flatMap(partition -> log(partition).stream()).toList();

@@ -27,19 +27,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same programs over the same records on Kafka Streams and on the platform's engine. More of them with {@code -Dseeds=N}. */
+/** Compares Millrace's engine with Kafka Streams on random programs and input. {@code -Dseeds=N} runs more of them. */
 @Tag(Suite.SEEDED)
 class KafkaStreamsOracleTest {
 
     private static final int SEEDS = Seed.count(12);
     private static final long FIRST = Seed.get();
 
-    /** Outer joins and closed windows tell their results at once, and not by the clock. */
+    /** Makes outer joins and closed windows emit their results immediately, independent of the wall clock. */
     private static final Map<String, String> CONFIG = Map.of("default.key.serde", Serdes.StringSerde.class.getName(), "default.value.serde", Serdes.StringSerde.class.getName(),
             InternalConfig.EMIT_INTERVAL_MS_KSTREAMS_OUTER_JOIN_SPURIOUS_RESULTS_FIX, "0",
             InternalConfig.EMIT_INTERVAL_MS_KSTREAMS_WINDOWED_AGGREGATION, "0");
 
-    /** One record of an input. */
+    /** One input record. */
     private record Input(String topic, byte[] key, byte[] value, long timestamp, Header header) {}
 
     private static List<Input> inputs(long seed, boolean hasPattern) {
@@ -118,7 +118,7 @@ class KafkaStreamsOracleTest {
         }
     }
 
-    /** @param heap bytes for the state; the rest is on disk */
+    /** @param heap the heap budget in bytes; larger state moves to disk */
     static void check(long seed, Path folder, boolean crashes, long heap) throws Exception {
         RandomProgram program = new RandomProgram(seed);
         List<Input> inputs = inputs(seed, program.hasPattern());

@@ -35,7 +35,7 @@ import org.apache.kafka.streams.processor.api.ContextualProcessor;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.WindowStore;
 
-/** A program of some of the DSL's operators, always the same for a seed. It reads the streams a and b and the tables t and u, of texts. */
+/** A random topology of DSL operators, determined by a seed. It reads the string streams a and b and tables t and u. */
 final class RandomProgram implements Supplier<Topology> {
 
     static final List<String> INPUTS = List.of("a", "b", "t", "u");
@@ -77,17 +77,20 @@ final class RandomProgram implements Supplier<Topology> {
         return builder.build();
     }
 
-    /** Whether the topics a and a2 are one of its streams, instead of a alone. */
+    /** Returns whether the first stream subscribes to a pattern that matches a and a2, instead of to a alone. */
     boolean hasPattern() {
         return seed % 3 == 0;
     }
 
-    /** Kafka Streams' processors for windows, sessions, outer joins and suppression begin with no notion of time after a restart, wherever they run. */
+    /**
+     * Returns whether the topology uses windows, sessions, outer joins or suppression. These Kafka Streams processors
+     * lose their observed stream time in a restart, on either engine.
+     */
     boolean losesTime() {
         return losesTime;
     }
 
-    /** Names of the topics that it writes. */
+    /** Returns the names of the output topics. */
     List<String> outputs() {
         return IntStream.range(0, outputs).mapToObj(i -> "out-" + i).toList();
     }
@@ -136,7 +139,7 @@ final class RandomProgram implements Supplier<Topology> {
         }
     }
 
-    /** Keeps texts from growing without end. */
+    /** Truncates a string so that values do not grow without bound. */
     private static String tail(String text) {
         return text.length() > 12 ? text.substring(text.length() - 12) : text;
     }

@@ -69,8 +69,8 @@ class TopologyFlowTest {
     void aRecordThatCannotBeReadIsNamedAndThoseBeforeItAreKept() throws Exception {
         try (FlowDriver driver = driver(TopologyFlowTest::copy, Map.of(), Map.of("in", 1))) {
             feed(driver);
-            assertThatThrownBy(driver::drain).hasMessageContaining("record in-0@1 cannot be read").hasMessageContaining("deserialization.exception.handler")
-                    .hasMessageContaining("move the offset of its group to 2");
+            assertThatThrownBy(driver::drain).hasMessageContaining("record in-0@1 cannot be deserialized").hasMessageContaining("deserialization.exception.handler")
+                    .hasMessageContaining("reset its consumer group's offset to 2");
             assertThat(values(driver, "out")).containsExactly("n12");
         }
     }
@@ -163,7 +163,7 @@ class TopologyFlowTest {
             Map<String, Long> expected = new TreeMap<>();
             for (int i = 0; i < 300; i++) {
                 if (i == 100) {
-                    // The last ten were there before the job saw their topic.
+                    // The last ten records were written before the job discovered their topic.
                     driver.change(Map.of("orders-fr", 1));
                 } else if (i == 200) {
                     driver.drain();

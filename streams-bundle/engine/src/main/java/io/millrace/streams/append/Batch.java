@@ -18,7 +18,7 @@ import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Records for one partition, written as they come in Kafka's format of magic 2. Guarded by whoever has it, until it is sealed. */
+/** A record batch (magic 2) for one partition, encoded as records are added. The owner guards it until sealed. */
 final class Batch {
 
     static final int HEADER = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
@@ -33,7 +33,7 @@ final class Batch {
     private long firstTimestamp;
     private long maxTimestamp;
 
-    /** @param bytes to write to; larger ones take their place if need be */
+    /** @param bytes the initial buffer, which is replaced by a larger one when needed */
     Batch(TopicPartition partition, byte[] bytes) {
         this.partition = partition;
         this.bytes = bytes;
@@ -47,22 +47,25 @@ final class Batch {
         return openedAt;
     }
 
-    /** With its header. */
+    /** Returns the size in bytes, including the header. */
     int size() {
         return end;
     }
 
-    /** Bytes that a record takes at most. */
+    /** Returns an upper bound of a record's encoded size in bytes. */
     static int sizeBound(byte[] key, byte[] value, Header[] headers) {
         long size = 5 + 1 + 10 + 5 + 5 + 5 + 5L + (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
         for (Header header : headers) {
-            // A character has three bytes at most, a surrogate pair four.
+            // In UTF-8 a char takes at most three bytes, and a surrogate pair takes four.
             size += 10 + 3L * header.key().length() + (header.value() == null ? 0 : header.value().length);
         }
         return (int) Math.min(Integer.MAX_VALUE - HEADER, size);
     }
 
-    /** @param bound of {@link #sizeBound} @return its number in the batch */
+    /**
+     * @param bound the result of {@link #sizeBound}
+     * @return the record's offset delta in the batch
+     */
     int add(long timestamp, byte[] key, byte[] value, Header[] headers, int bound) {
         if (bytes.length - end < bound) {
             bytes = Arrays.copyOf(bytes, (int) Math.min(Integer.MAX_VALUE - 8, Math.max(4L * bytes.length, (long) end + bound)));
@@ -77,12 +80,12 @@ final class Batch {
         return count++;
     }
 
-    /** @param record has a callback, which is called when there is an answer */
+    /** Registers a record whose callback runs when the batch completes or fails. */
     void calls(SentRecord record) {
         called.add(record);
     }
 
-    /** No more records come. @return the batch as it is stored, in an array of its own */
+    /** Closes the batch for appends and returns it in the log's format. */
     ByteBuffer seal(Producer producer, int sequence, Compression compression) {
         ByteBuffer batch = ByteBuffer.wrap(bytes, 0, end);
         writeHeader(batch, producer, sequence);
@@ -109,12 +112,12 @@ final class Batch {
         return count;
     }
 
-    /** Completed when the records' callbacks have been called. */
+    /** Returns a future that completes after the records' callbacks have run. */
     CompletableFuture<Appended> answer() {
         return answer;
     }
 
-    /** Calls those who want to know. @return the array that its records were in */
+    /** Runs the callbacks, completes the future, and returns the buffer for reuse. */
     byte[] answered(Appended appended) {
         called.forEach(record -> record.call(record.metadata(appended), null));
         answer.complete(appended);

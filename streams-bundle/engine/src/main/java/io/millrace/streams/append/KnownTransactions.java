@@ -7,7 +7,7 @@ import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** The transactions that the brokers know of, finished ones included. */
+/** Lists the transactions that the brokers know, including completed ones. */
 public final class KnownTransactions {
 
     private static final int FIRST_MILLIS = 1_500;
@@ -17,10 +17,11 @@ public final class KnownTransactions {
     private KnownTransactions() {}
 
     /**
-     * Asks again, with more patience, if that fails: a broker that has just died is not asked any more soon after, and the client throws an
-     * IllegalArgumentException if it learns of brokers while it asks.
+     * Lists the transactions, and retries with a doubled timeout after a failure. A retry helps in two cases: the admin
+     * client soon stops contacting a broker that has just died, and it throws an IllegalArgumentException if it
+     * discovers brokers during the call.
      *
-     * @throws ExecutionException if they do not tell
+     * @throws ExecutionException if the last attempt fails, or the brokers do not support the request
      */
     public static Collection<TransactionListing> of(Admin admin) throws ExecutionException, InterruptedException {
         for (int millis = FIRST_MILLIS; ; millis *= 2) {

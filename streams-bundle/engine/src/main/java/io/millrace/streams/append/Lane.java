@@ -3,11 +3,11 @@ package io.millrace.streams.append;
 import io.millrace.api.log.LogWriter.Producer;
 import org.apache.kafka.common.TopicPartition;
 
-/** What is on its way to one partition. Guarded by the outbox. */
+/** The open batch and the sequence number of one partition. Guarded by the {@link Outbox}. */
 final class Lane {
 
     private final TopicPartition partition;
-    /** Null if no record waits. */
+    /** Null if no record is buffered. */
     private Batch filling;
     private Producer writes;
     private int sequence;
@@ -29,21 +29,21 @@ final class Lane {
         return filling;
     }
 
-    /** @return the batch that was there, without which others begin */
+    /** Removes and returns the open batch. The next record starts a new one. */
     Batch end() {
         Batch full = filling;
         filling = null;
         return full;
     }
 
-    /** @return the number of a batch's first record, of those that the producer writes here in its epoch */
+    /** Reserves sequence numbers for a batch and returns its base sequence. A new producer id or epoch starts at 0. */
     int sequence(Producer producer, int records) {
         if (!producer.equals(writes)) {
             writes = producer;
             sequence = 0;
         }
         int first = sequence;
-        // After the greatest number comes 0.
+        // The sequence wraps around from Integer.MAX_VALUE to 0.
         sequence = first > Integer.MAX_VALUE - records ? records - (Integer.MAX_VALUE - first) - 1 : first + records;
         return first;
     }

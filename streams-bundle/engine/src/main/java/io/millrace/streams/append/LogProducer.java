@@ -36,8 +36,8 @@ import org.apache.kafka.common.record.internal.AbstractRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * A transactional producer that appends to the logs of its own process. It behaves as Kafka's own, but has no metrics, and knows how many partitions a topic has
- * and not where they are. Thread-safe.
+ * A transactional producer that appends directly to the logs in this process. It behaves like KafkaProducer, except
+ * that it has no metrics and knows only a topic's partition count, not the leaders or replicas. Thread-safe.
  */
 final class LogProducer implements Producer<byte[], byte[]> {
 
@@ -60,7 +60,7 @@ final class LogProducer implements Producer<byte[], byte[]> {
     public void initTransactions() {
         checkOpen();
         if (!state.isNew()) {
-            throw new IllegalStateException("transactional id " + settings.transactionalId() + " is initialized already");
+            throw new IllegalStateException("transactional id " + settings.transactionalId() + " is already initialized");
         }
         state.opened(ask("InitProducerId", () -> writer.open(settings.transactionTimeout())));
     }
@@ -109,7 +109,11 @@ final class LogProducer implements Producer<byte[], byte[]> {
         }
     }
 
-    /** Asks for a topic, which may create it, until it is there. @param attempt gives null if it is not */
+    /**
+     * Waits until a topic exists, and requests its auto-creation meanwhile.
+     *
+     * @param attempt returns null while the topic or partition does not exist
+     */
     private <T> T awaitTopic(String topic, Integer partition, Supplier<T> attempt) {
         long began = System.nanoTime();
         while (true) {
@@ -135,7 +139,7 @@ final class LogProducer implements Producer<byte[], byte[]> {
         try {
             questions.ask("topic " + topic, () -> writer.create(topic), Refusal::of);
         } catch (TimeoutException | UnknownTopicOrPartitionException notYet) {
-            // Somebody else may create it.
+            // Another client may still create the topic.
         }
     }
 
@@ -172,12 +176,12 @@ final class LogProducer implements Producer<byte[], byte[]> {
         end(touched, false);
     }
 
-    /** @param touched whether the broker may know of the transaction */
+    /** @param started whether the transaction coordinator may know of the transaction */
     private void end(boolean touched, boolean commit) {
         state.ended(touched ? ask("EndTxn(" + commit + ")", () -> writer.end(state.producer(), commit)) : state.producer());
     }
 
-    /** What fails here leaves the transaction to be aborted, or the producer broken. */
+    /** Sends a transactional request. A failure is recorded as either an abortable or a fatal error. */
     private <T> T ask(String what, Supplier<CompletableFuture<T>> question) {
         try {
             return questions.ask(what, question, Refusal::ofTransaction);
@@ -185,7 +189,7 @@ final class LogProducer implements Producer<byte[], byte[]> {
             if (Refusal.isAbortable(refused)) {
                 state.failed(refused);
             } else if (state.producer() != null || !(refused instanceof TimeoutException)) {
-                // Who was not let in in time may ask again.
+                // Only a timeout of InitProducerId may be retried.
                 state.broken(refused);
             }
             throw refused;
@@ -218,12 +222,12 @@ final class LogProducer implements Producer<byte[], byte[]> {
 
     @Override
     public void registerMetricForSubscription(KafkaMetric metric) {
-        // Nobody is told of metrics.
+        // This producer pushes no client telemetry.
     }
 
     @Override
     public void unregisterMetricFromSubscription(KafkaMetric metric) {
-        // As above.
+        // This producer pushes no client telemetry.
     }
 
     @Override
@@ -242,7 +246,7 @@ final class LogProducer implements Producer<byte[], byte[]> {
         close(Duration.ofMillis(Long.MAX_VALUE));
     }
 
-    /** Aborts an open transaction if there is time; without any, whoever waits for this producer is told at once. */
+    /** Aborts an open transaction within the timeout. With a zero timeout, all pending calls fail immediately. */
     @Override
     public void close(Duration timeout) {
         if (timeout.isZero() || closed || !state.isOpen() || outbox.isCalling()) {
@@ -254,7 +258,7 @@ final class LogProducer implements Producer<byte[], byte[]> {
         try {
             abortTransaction();
         } catch (RuntimeException notAborted) {
-            // The next producer of the id does it, or the transaction's timeout.
+            // The next producer with this transactional id aborts the transaction, or it times out.
         } finally {
             aborted.complete(null);
         }

@@ -25,8 +25,9 @@ import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Records on their way to the logs. They are gathered into batches, which leave when they are full, when they have waited for long enough, or when they are
- * flushed: then all in one request. A thread of its own sends those that have waited, and calls callbacks. Thread-safe.
+ * Collects records into batches and sends them to the logs. A batch is sent when it is full or its linger time has
+ * expired. A flush sends all open batches in one request. A sender thread handles linger expiry and runs the callbacks.
+ * Thread-safe.
  */
 final class Outbox {
 
@@ -38,18 +39,18 @@ final class Outbox {
     private final Consumer<RuntimeException> failed;
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final Queue<byte[]> spare = new ArrayBlockingQueue<>(SPARE);
-    /** Guarded by the monitor, as what follows. */
+    /** Guarded by this object's monitor, as are the next four fields. */
     private final Map<String, WrittenTopic> topics = new HashMap<>();
     private WrittenTopic latest;
-    /** Those with a batch, the one that has waited for longest first. */
+    /** The partitions that have an open batch, oldest batch first. */
     private final Set<Lane> filling = new LinkedHashSet<>();
     private Producer producer;
     private CompletableFuture<Void> lastSent = CompletableFuture.completedFuture(null);
-    /** There is no thread any more; whoever has a task does it. */
+    /** Whether the sender thread has exited. From then on, the thread that submits a task runs it. */
     private volatile boolean ended;
     private final Thread thread;
 
-    /** @param failed told why a batch was not stored, before its records' callbacks are */
+    /** @param onFailure receives the error of a failed batch before the records' callbacks do */
     Outbox(LogWriter writer, ProducerSettings settings, Consumer<RuntimeException> failed) {
         this.writer = writer;
         this.settings = settings;
@@ -57,19 +58,19 @@ final class Outbox {
         this.thread = Thread.ofVirtual().name("producer " + settings.transactionalId()).start(this::run);
     }
 
-    /** What is sent from now on is of that producer's transaction. Topics are looked up anew that have changed. */
+    /** Starts a transaction of the given producer, and drops cached topic metadata that is out of date. */
     synchronized void begin(Producer writing) {
         producer = writing;
         topics.values().removeIf(topic -> !writer.topic(topic.name()).equals(Optional.of(topic.described())));
         latest = null;
     }
 
-    /** @return empty if there is no such topic */
+    /** Returns the topic's current metadata, or empty if the topic does not exist. */
     Optional<Topic> topic(String name) {
         return writer.topic(name);
     }
 
-    /** @return null if there is no such topic or partition: nothing was done */
+    /** Buffers a record. Returns null, and buffers nothing, if the topic or partition does not exist. */
     synchronized SentRecord add(String name, Integer partition, long timestamp, byte[] key, byte[] value, Header[] headers, int bytes, Callback callback) {
         WrittenTopic topic = latest;
         if (topic == null || !name.equals(topic.name())) {
@@ -116,7 +117,7 @@ final class Outbox {
     private Batch begin(Lane lane) {
         byte[] bytes = spare.poll();
         if (filling.isEmpty()) {
-            // The thread looks when to send it.
+            // Wakes the sender thread so that it computes the linger deadline.
             tasks.add(() -> { });
         }
         filling.add(lane);
@@ -141,7 +142,7 @@ final class Outbox {
             interrupted = new InterruptException(stopped);
             answers = CompletableFuture.failedFuture(interrupted);
         }
-        // What is refused without being asked is there before the answers to those before it.
+        // A request that is rejected locally can complete before earlier ones, so wait for those as well.
         lastSent = CompletableFuture.allOf(lastSent, answers.handleAsync((all, failure) -> {
             answered(sent, all, failure);
             return null;
@@ -165,12 +166,12 @@ final class Outbox {
 
     private void keep(byte[] used) {
         if (used.length >= settings.batchBytes() && used.length <= 2L * settings.batchBytes() + Batch.HEADER) {
-            // There may be enough of them.
+            // The buffer is discarded if the pool is full.
             boolean _ = spare.offer(used);
         }
     }
 
-    /** Sends all there is. @return done when everything that was sent so far is answered, and callbacks are called */
+    /** Sends all open batches. The future completes when all batches sent so far have completed their callbacks. */
     synchronized CompletableFuture<Void> flush() {
         if (!filling.isEmpty()) {
             send(new ArrayList<>(filling));
@@ -178,7 +179,7 @@ final class Outbox {
         return lastSent;
     }
 
-    /** What was not sent never will be. @return as {@link #flush} */
+    /** Fails all unsent batches. The future completes like that of {@link #flush}. */
     synchronized CompletableFuture<Void> drop() {
         return drop(new TransactionAbortedException("the transaction was aborted before the record was sent"));
     }
@@ -190,12 +191,12 @@ final class Outbox {
         return lastSent;
     }
 
-    /** Whether the caller is called back by it, and must not wait for it. */
+    /** Returns whether the caller runs inside a callback, where waiting for the sender thread would deadlock. */
     boolean isCalling() {
         return Thread.currentThread() == thread;
     }
 
-    /** To be called when the writer is closed. Callbacks are told. */
+    /** Fails all unsent batches and stops the sender thread. Call it after closing the writer. */
     void close(RuntimeException why) {
         execute(() -> {
             synchronized (this) {

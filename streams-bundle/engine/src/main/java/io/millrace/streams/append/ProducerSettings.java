@@ -10,13 +10,13 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * What a producer in the process goes by, of Kafka's configuration.
+ * The Kafka producer settings that the in-process producer uses.
  *
- * @param batchBytes      that a batch has before it is sent
- * @param lingerNanos     after which it is sent although it is not full
- * @param maxRecordBytes  of one record
- * @param maxBlock        for how long a method waits at most
- * @param deliveryTimeout for how long a batch is tried again
+ * @param batchBytes      {@code batch.size}
+ * @param lingerNanos     {@code linger.ms}, in nanoseconds
+ * @param maxRecordBytes  {@code max.request.size}, applied to each record
+ * @param maxBlock        {@code max.block.ms}
+ * @param deliveryTimeout {@code delivery.timeout.ms}
  */
 record ProducerSettings(String clientId, String transactionalId, Duration transactionTimeout, int batchBytes, long lingerNanos, int maxRecordBytes,
                         Duration maxBlock, Duration deliveryTimeout, Compression compression) {
@@ -31,7 +31,10 @@ record ProducerSettings(String clientId, String transactionalId, Duration transa
                 millis(values, ProducerConfig.MAX_BLOCK_MS_CONFIG), millis(values, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG), compression(values));
     }
 
-    /** Whether a producer in the process does all that is asked of one: it has transactions, and runs no code of others. */
+    /**
+     * Returns whether the in-process producer supports the configuration. It must be transactional, with default
+     * partitioning, no interceptors and no two-phase commit.
+     */
     static boolean areMet(Map<String, Object> config) {
         Map<String, Object> values = parsed(config);
         return values.get(ProducerConfig.TRANSACTIONAL_ID_CONFIG) != null && values.get(ProducerConfig.PARTITIONER_CLASS_CONFIG) == null

@@ -8,15 +8,15 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Makes producers: such as append to the logs in this process where that can be done, else Kafka's own. */
+/** Creates an in-process producer where the configuration and the broker allow it, and a KafkaProducer otherwise. */
 public final class Producers {
 
     private Producers() {
     }
 
     /**
-     * @param principal as whom it writes, as access rules have it; the configuration has the same for Kafka's own
-     * @param config    of a Kafka producer
+     * @param principal the principal for ACL checks; the credentials in {@code config} must authenticate the same one
+     * @param config    a Kafka producer configuration
      */
     public static Producer<byte[], byte[]> of(LocalLogs logs, String principal, Map<String, Object> config) {
         if (ProducerSettings.areMet(config)) {

@@ -11,19 +11,19 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /**
- * What a producer's methods wait for.
+ * The blocking waits of the producer's methods.
  *
- * @param atMost for how long one waits, tries after errors that pass included
+ * @param timeout the limit for one call, including its retries
  */
 record Questions(Duration atMost) {
 
     private static final long PAUSE_MILLIS = 50;
 
     /**
-     * Asks until there is an answer.
+     * Sends a request and waits for the response. Retries after retriable errors.
      *
-     * @param refusal of a future's failure
-     * @throws TimeoutException if it takes too long; then it is not known whether it was done
+     * @param errorMapper converts the future's failure to the exception to throw
+     * @throws TimeoutException if the timeout expires; the outcome of the request is then unknown
      */
     <T> T ask(String what, Supplier<CompletableFuture<T>> question, Function<Throwable, RuntimeException> refusal) {
         long deadline = System.nanoTime() + atMost.toNanos();
@@ -52,7 +52,7 @@ record Questions(Duration atMost) {
         }
     }
 
-    /** For as long as it takes. It does not fail. */
+    /** Waits without a timeout for a future that never completes exceptionally. */
     static void await(CompletableFuture<Void> sent) {
         try {
             sent.get();

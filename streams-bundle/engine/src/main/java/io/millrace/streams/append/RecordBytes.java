@@ -3,15 +3,15 @@ package io.millrace.streams.append;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.header.Header;
 
-/** Writes records as they are in a batch: lengths and differences as zigzag numbers of seven bits a byte. */
+/** Encodes records in Kafka's record format (magic 2), with lengths and deltas as zigzag varints. */
 final class RecordBytes {
 
     private RecordBytes() {
     }
 
-    /** @return where the record ends */
+    /** Writes one record and returns the position after it. */
     static int write(byte[] to, int from, long timestampDelta, int offsetDelta, byte[] key, byte[] value, Header[] headers) {
-        // The length comes first and most have one or two bytes: what comes after it is written where it will be in the end, or moved.
+        // The length prefix usually takes one or two bytes. Estimate its size, and move the body if that was wrong.
         int guess = sizeOf(bodyBound(key, value));
         int start = from + guess;
         int at = start;
@@ -34,14 +34,14 @@ final class RecordBytes {
         return from + needed + length;
     }
 
-    /** About what a record without headers has. */
+    /** Returns the approximate body size of a record without headers. */
     private static int bodyBound(byte[] key, byte[] value) {
         return 7 + (key == null ? 0 : key.length) + (value == null ? 0 : value.length);
     }
 
     private static int writeBytes(byte[] to, int at, byte[] bytes) {
         if (bytes == null) {
-            // -1
+            // The zigzag encoding of the length -1.
             to[at] = 1;
             return at + 1;
         }
@@ -50,9 +50,9 @@ final class RecordBytes {
         return start + bytes.length;
     }
 
-    /** Of a number that is not negative. */
+    /** Returns the varint size of a non-negative number. */
     private static int sizeOf(int value) {
-        // 64 has two bytes, as the sign takes a bit.
+        // The sign takes one bit, so 64 already needs two bytes.
         return (32 - Integer.numberOfLeadingZeros(value) + 7) / 7;
     }
 

@@ -13,7 +13,7 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Why something was not written, as Kafka's producer tells it. */
+/** Converts write errors to the exceptions that KafkaProducer throws. */
 final class Refusal {
 
     private Refusal() {
@@ -23,7 +23,7 @@ final class Refusal {
         return exception(refused.error(), refused.message());
     }
 
-    /** @param failure of a writer's future */
+    /** @param failure the failure of a future returned by the log writer */
     static RuntimeException of(Throwable failure) {
         Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return switch (cause) {
@@ -33,7 +33,7 @@ final class Refusal {
         };
     }
 
-    /** Of a request that is about the transaction as a whole. */
+    /** Converts the failure of InitProducerId, TxnOffsetCommit or EndTxn. */
     static RuntimeException ofTransaction(Throwable failure) {
         RuntimeException refused = of(failure);
         return switch (refused) {
@@ -48,7 +48,7 @@ final class Refusal {
         return new CommitFailedException("Transaction offset Commit failed due to consumer group metadata mismatch: " + refused.getMessage());
     }
 
-    /** Whether the producer may go on after the transaction is aborted. */
+    /** Returns whether the producer remains usable once the transaction is aborted. */
     static boolean isAbortable(RuntimeException ofTransaction) {
         return ofTransaction instanceof CommitFailedException || ofTransaction instanceof FencedInstanceIdException
                 || ofTransaction instanceof TransactionAbortableException || ofTransaction instanceof GroupAuthorizationException;

@@ -13,16 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a producer tells of a record.
+ * The future that {@code send} returns for one record.
  *
- * @param index    its number in the batch
- * @param callback null if nobody is to be called
+ * @param index    the record's offset delta in the batch
+ * @param callback null if the record has none
  */
 record SentRecord(Batch batch, int index, long timestamp, int keySize, int valueSize, Callback callback) implements Future<RecordMetadata> {
 
     private static final Logger LOG = LoggerFactory.getLogger(SentRecord.class);
 
-    /** Of a record that was not stored. */
+    /** Returns the metadata of a record that was not written. */
     static RecordMetadata nowhere(TopicPartition partition) {
         return new RecordMetadata(partition, -1, -1, RecordBatch.NO_TIMESTAMP, -1, -1);
     }
@@ -36,7 +36,7 @@ record SentRecord(Batch batch, int index, long timestamp, int keySize, int value
         try {
             callback.onCompletion(metadata, failure);
         } catch (RuntimeException broken) {
-            LOG.error("a callback of a record for {} failed", batch.partition(), broken);
+            LOG.error("producer callback for a record of partition {} failed", batch.partition(), broken);
         }
     }
 

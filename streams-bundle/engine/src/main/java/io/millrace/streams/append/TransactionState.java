@@ -10,7 +10,7 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** How far a producer's transaction is, and what it may do then, as with Kafka's own. Thread-safe. */
+/** The producer's transaction state machine. It allows the same transitions as KafkaProducer. Thread-safe. */
 final class TransactionState {
 
     private enum Phase { NEW, READY, OPEN, ABORTABLE, BROKEN }
@@ -19,9 +19,9 @@ final class TransactionState {
     private Phase phase = Phase.NEW;
     private Producer producer;
     private RuntimeException failure;
-    /** Whether the broker may know of the open transaction. */
+    /** Whether the transaction coordinator may know of the open transaction. */
     private boolean touched;
-    /** Whether something was written in the open transaction and nothing has failed: looked at for each record. */
+    /** Whether the open transaction has a write and no error. This is the lock-free check for each record. */
     private volatile boolean writing;
 
     TransactionState(String transactionalId) {
@@ -48,11 +48,11 @@ final class TransactionState {
 
     synchronized void begin() {
         check();
-        expect(Phase.READY, "a transaction can begin");
+        expect(Phase.READY, "begin a transaction");
         phase = Phase.OPEN;
     }
 
-    /** Something is written in the transaction. */
+    /** Checks that a write is allowed, and marks the transaction as started. */
     void touch() {
         if (!writing) {
             firstTouch();
@@ -61,28 +61,28 @@ final class TransactionState {
 
     private synchronized void firstTouch() {
         check();
-        expect(Phase.OPEN, "something can be written");
+        expect(Phase.OPEN, "write");
         touched = true;
         writing = true;
     }
 
-    /** @return whether the broker has to end it */
+    /** Checks that a commit is allowed, and returns whether it needs an EndTxn request. */
     synchronized boolean commits() {
         check();
-        expect(Phase.OPEN, "a transaction can be committed");
+        expect(Phase.OPEN, "commit a transaction");
         return touched;
     }
 
-    /** @return as above */
+    /** Checks that an abort is allowed, and returns whether it needs an EndTxn request. */
     synchronized boolean aborts() {
         if (phase != Phase.ABORTABLE) {
             check();
-            expect(Phase.OPEN, "a transaction can be aborted");
+            expect(Phase.OPEN, "abort a transaction");
         }
         return touched;
     }
 
-    /** @param next who writes the next one */
+    /** @param next the producer id and epoch for the next transaction */
     synchronized void ended(Producer next) {
         producer = next;
         phase = Phase.READY;
@@ -91,12 +91,12 @@ final class TransactionState {
         writing = false;
     }
 
-    /** Why the open transaction cannot be committed; null if it can. */
+    /** Returns the error that prevents a commit, or null if there is none. */
     synchronized RuntimeException failure() {
         return failure;
     }
 
-    /** The open transaction has to be aborted, or there will never be another one. */
+    /** Records an error. Depending on its type, the error is fatal or the open transaction must be aborted. */
     synchronized void failed(RuntimeException why) {
         if (why instanceof ClusterAuthorizationException || why instanceof TransactionalIdAuthorizationException || why instanceof ProducerFencedException
                 || why instanceof UnsupportedVersionException || why instanceof InvalidPidMappingException || why instanceof InvalidTxnStateException) {
@@ -116,7 +116,7 @@ final class TransactionState {
         }
     }
 
-    /** @throws RuntimeException if an error keeps it from going on */
+    /** @throws RuntimeException if the producer is in an error state */
     private void check() {
         if (phase != Phase.ABORTABLE && phase != Phase.BROKEN) {
             return;
@@ -129,9 +129,9 @@ final class TransactionState {
         };
     }
 
-    private void expect(Phase expected, String what) {
+    private void expect(Phase expected, String action) {
         if (phase != expected) {
-            throw new IllegalStateException("transactional id " + transactionalId + " is " + phase + ", " + what + " when it is " + expected);
+            throw new IllegalStateException("cannot " + action + ": transactional id " + transactionalId + " is in state " + phase + ", expected " + expected);
         }
     }
 }

@@ -6,13 +6,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.TopicPartition;
 
-/** A topic as it was when it was looked at, and what is on its way to its partitions. Guarded by the outbox. */
+/** The cached metadata of a topic and the buffers of its partitions. Guarded by the {@link Outbox}. */
 final class WrittenTopic {
 
     private final String name;
     private Topic described;
     private Lane[] lanes;
-    /** Where records without a key go. */
+    /** The sticky partition, which receives the records without a key. */
     private int sticky;
     private int stickyBytes;
 
@@ -31,7 +31,7 @@ final class WrittenTopic {
         return described;
     }
 
-    /** It may have got more partitions. */
+    /** Updates the metadata. The partition count may have grown. */
     void describe(Topic now) {
         described = now;
         lanes = Arrays.copyOf(lanes, Math.max(lanes.length, now.partitions()));
@@ -51,9 +51,10 @@ final class WrittenTopic {
     }
 
     /**
-     * By key, as every Kafka producer. Records without one go to one partition until a batch's worth is there, and then to another one.
+     * Chooses a partition like Kafka's default partitioner. A key is hashed. Records without a key stick to one
+     * partition until it has received a full batch.
      *
-     * @param bytes of the record
+     * @param bytes the size of the record
      */
     int partition(byte[] key, int bytes, int batchBytes) {
         if (key != null) {

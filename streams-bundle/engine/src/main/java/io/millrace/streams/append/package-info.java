@@ -1,4 +1,4 @@
-/** A Kafka producer that appends to the logs of its own process, for the platform's own bundles. */
+/** An in-process Kafka producer that appends directly to the local logs. For use by the platform's own bundles. */
 @Export
 @Version("0.1.0")
 package io.millrace.streams.append;

@@ -1,6 +1,6 @@
 package io.millrace.streams.flow;
 
-/** A job goes on in another way from its last commit on, and has not failed. The message says why. */
+/** Requests a restart of the job from its last commit. It does not count as a failure. The message gives the reason. */
 public final class AnotherLifeException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -8,57 +8,65 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/** What a job does, as the engine drives it. Thread-safe. */
+/** The topology of a job as the engine sees it. Thread-safe. */
 public interface Flow {
 
-    /** Which topics it reads beside those that it names; empty if there are no others. */
+    /** Returns the pattern of topics that the job reads in addition to its named ones, or empty if it has none. */
     default Optional<Predicate<String>> pattern() {
         return Optional.empty();
     }
 
-    /** What it does while there are these topics. @param matching all those that match the pattern */
+    /**
+     * Returns this flow with its pattern subscription resolved.
+     *
+     * @param matching all topics that match the pattern
+     */
     default Flow among(Set<String> matching) {
         return this;
     }
 
-    /** In the order of the tasks' numbers. */
+    /** Returns the sub-topologies, in the order of their task ids. */
     List<Part> parts();
 
     Kept kept();
 
     /**
-     * What others have to bring before it can run, such as a topic, in one line.
+     * Describes in one line what the job is waiting for, such as a missing source topic.
      *
-     * @param partitions of a topic; empty if there is none of that name
-     * @return empty if all is there
+     * @param partitions returns a topic's partition count, or empty if the topic does not exist
+     * @return empty if the job can start
      */
     Optional<String> lacks(Function<String, OptionalInt> partitions);
 
     /**
-     * @param partitions of a topic; 0 if it does not exist
-     * @throws IllegalArgumentException if topics that must be partitioned alike are not
+     * @param partitions returns a topic's partition count, or 0 if the topic does not exist
+     * @throws IllegalArgumentException if topics that must be co-partitioned are not
      */
     Layout layout(ToIntFunction<String> partitions);
 
-    /** Whether a partition is read from its end if nobody has read it before. */
+    /** Returns whether a partition of the topic without a committed offset is read from the latest offset. */
     default boolean beginsAtEnd(String topic) {
         return false;
     }
 
-    /** Whether it counts as well only after its first record, or after a while without one: for code that fails on records alone. */
+    /**
+     * Returns whether the job counts as healthy only after its first record, or after some time without records. This
+     * catches code that fails only when it processes a record.
+     */
     default boolean isToProve() {
         return false;
     }
 
-    /** The stores that {@link Task#ask} can be asked for. */
+    /** Returns the names of the stores that {@link Task#ask} can query. */
     default Set<String> stores() {
         return Set.of();
     }
 
     /**
-     * Begins one life of the job, after an earlier one has ended, by whatever end. May block until what its tasks share is there.
+     * Starts one attempt of the job. The previous attempt has ended, cleanly or not. May block until the state that the
+     * tasks share, such as global tables, is ready.
      *
-     * @param partitions of a topic, at any time; 0 if it does not exist
+     * @param partitions returns a topic's current partition count, or 0 if the topic does not exist
      */
     Tasks begin(ToIntFunction<String> partitions);
 }

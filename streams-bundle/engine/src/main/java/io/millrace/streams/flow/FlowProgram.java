@@ -3,16 +3,20 @@ package io.millrace.streams.flow;
 import io.millrace.api.job.Program;
 import java.util.Optional;
 
-/** A program of another engine's kind that the platform's own may run as well. */
+/** A program written for another engine, such as Kafka Streams, that Millrace's engine may be able to run. */
 public interface FlowProgram extends Program {
 
-    /** What users call the platform's own engine. */
+    /** The name of Millrace's engine in job settings and plans. */
     String ENGINE = "millrace";
 
-    /** Empty if it has to run where it was written for. */
+    /** Returns the flow, or empty if the program must run on the engine that it was written for. */
     Optional<Flow> flow();
 
-    /** As above, for one of several flows of the program that this process has side by side. @param number tells them apart */
+    /**
+     * Returns the flow for one of several shards of the program that run concurrently in this process.
+     *
+     * @param number the shard number
+     */
     default Flow flow(int number) {
         return flow().orElseThrow();
     }

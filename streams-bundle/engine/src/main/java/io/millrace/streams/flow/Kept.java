@@ -3,11 +3,11 @@ package io.millrace.streams.flow;
 import java.util.Map;
 
 /**
- * What of a job its state depends on.
+ * The properties of a job that its stored state depends on.
  *
- * @param parts   a description by kind and name
- * @param formats how keys and values of a store are written, where that is known
- * @param mayGrow whether the job can go on with state that lacks some of the parts
+ * @param parts   a description of each store and repartition topic, by kind and name
+ * @param formats the serialization format of each store's keys and values, where known
+ * @param mayGrow whether the job can resume from state that lacks some of the parts
  */
 public record Kept(Map<String, String> parts, Map<String, String> formats, boolean mayGrow) {
 

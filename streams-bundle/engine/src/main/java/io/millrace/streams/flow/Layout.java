@@ -3,10 +3,10 @@ package io.millrace.streams.flow;
 import java.util.List;
 
 /**
- * How a job is spread over partitions.
+ * The tasks and internal topics of a job.
  *
- * @param tasks  how many each part has
- * @param topics of the job's own, those that hold its state and those between its parts
+ * @param tasks  the number of tasks of each sub-topology
+ * @param topics the changelog and repartition topics
  */
 public record Layout(List<Integer> tasks, List<InternalTopic> topics) {
 

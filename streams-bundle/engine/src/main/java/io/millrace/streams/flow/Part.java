@@ -3,10 +3,10 @@ package io.millrace.streams.flow;
 import java.util.Set;
 
 /**
- * A part of a job that runs in one task per partition of its inputs.
+ * A sub-topology. It runs as one task per partition of its source topics.
  *
- * @param sources    the topics that it reads, those that the job itself writes included
- * @param changelogs the topics of the job's own that hold its state
+ * @param sources    the topics that it reads, including repartition topics
+ * @param changelogs the changelog topics of its stores
  * @param written    the repartition topics that it writes
  */
 public record Part(Set<String> sources, Set<String> changelogs, Set<String> written) {

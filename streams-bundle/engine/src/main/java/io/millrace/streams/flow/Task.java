@@ -9,9 +9,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 
 /**
- * One part of a job over one partition of each of its inputs. Between two calls of {@link #flush} its results are in nobody's hands but the output's; a
- * caller that commits them with {@link InputPartition#position}, or none of both, has each record counted exactly once. All but
- * {@link #isReadFromStart} is called by one thread.
+ * A stream task: one sub-topology over one partition of each source topic. It writes all results to its {@link Output}.
+ * Processing is exactly-once if, after {@link #flush}, the caller commits that output and each
+ * {@link InputPartition#position} atomically. One thread calls all methods except {@link #isReadFromStart}.
  */
 public interface Task extends AutoCloseable {
 
@@ -19,69 +19,84 @@ public interface Task extends AutoCloseable {
 
     List<? extends InputPartition> inputs();
 
-    /** Makes its stores, before they are restored. */
+    /** Creates the task's stores. Called before they are restored. */
     default void prepare() {
     }
 
-    /** The topics that hold its state. One of them may be an input as well; it holds the state up to where reading goes on. */
+    /**
+     * Returns the changelog topics. A source topic may serve as a changelog; it is then restored up to the committed
+     * offset.
+     */
     Set<String> changelogs();
 
-    /** Takes back one record of a changelog, in the order of the log. */
+    /** Restores one changelog record. Records arrive in offset order. */
     void restore(String changelog, Record record);
 
-    /** After its state is there, before the first record. @param metadata what {@link InputPartition#metadata} was at the last commit */
+    /**
+     * Called after restoration and before the first record.
+     *
+     * @param metadata each input's {@link InputPartition#metadata} at the last commit
+     */
     default void begin(Map<TopicPartition, String> metadata) {
     }
 
     /**
      * Processes up to {@code max} records.
      *
-     * @return how many; fewer than {@code max} if input is missing
+     * @return the number of records processed, which is less than {@code max} if the input ran out
      * @throws RecordException if the job fails on a record
      */
     int process(int max);
 
-    /** Does what is due by the clock. @param now in ms since 1970; @return whether there was something, which is to be committed */
+    /**
+     * Runs the wall-clock punctuators that are due.
+     *
+     * @param now the time in epoch milliseconds
+     * @return whether any ran, in which case a commit is needed
+     */
     default boolean tick(long now) {
         return false;
     }
 
-    /** When {@link #tick} is to be called at the latest, in ms since 1970. */
+    /** Returns the latest time for the next call of {@link #tick}, in epoch milliseconds. */
     default long nextTick() {
         return Long.MAX_VALUE;
     }
 
-    /** Whether the program asked for a commit before its time. */
+    /** Returns whether the program has requested an early commit. */
     default boolean wantsCommit() {
         return false;
     }
 
-    /** Hands on what waits for the commit, and all changes of state, to the output: the last step before a commit. */
+    /** Writes cached results and all state changes to the output. This is the last step before a commit. */
     void flush();
 
-    /** After a commit. */
+    /** Called after a commit. */
     void committed();
 
-    /** Whether the repartition topics that this task writes hold all that it makes of what its inputs held at the start. Thread-safe. */
+    /**
+     * Returns whether the task has processed all input that existed when it started, and committed the results to its
+     * repartition topics. Thread-safe.
+     */
     boolean isReadFromStart();
 
-    /** Records taken from inputs. */
+    /** Returns the number of input records processed. */
     long processed();
 
-    /** Windows that did not get a record because their grace was over. */
+    /** Returns how often a window dropped a record because its grace period had expired. */
     long late();
 
-    /** Records passed over, such as those without a key where one is needed. */
+    /** Returns the number of skipped records, such as those without a required key. */
     long dropped();
 
     long stateEntries();
 
     /**
-     * Looks a key up in its state.
+     * Looks up a key in a state store.
      *
      * @param store one of {@link Flow#stores}
-     * @return JSON; empty if there is nothing for the key here
-     * @throws HttpError if the text is no key of the store
+     * @return the result as JSON, or empty if this task has no entry for the key
+     * @throws HttpError if the string cannot be converted to the store's key type
      */
     default Optional<String> ask(String store, String key) {
         return Optional.empty();

@@ -2,20 +2,20 @@ package io.millrace.streams.flow;
 
 import java.util.function.ToIntFunction;
 
-/** Makes the tasks of one life of a job, and holds what they share. */
+/** Creates the tasks for one attempt of a job, and owns the resources that they share. */
 public interface Tasks extends AutoCloseable {
 
     /**
-     * @param part       index in {@link Flow#parts}
-     * @param partitions of each topic that the part reads
+     * @param part       the sub-topology's index in {@link Flow#parts}
+     * @param partitions returns the partition count of each topic that the sub-topology reads
      */
     Task make(int part, int partition, ToIntFunction<String> partitions, Output output);
 
-    /** Whether something that the tasks share has failed; throws what it was. */
+    /** Throws the failure of a shared resource, such as the global table thread, if there was one. */
     default void check() {
     }
 
-    /** Called when no task runs any more. */
+    /** Called after all tasks have stopped. */
     @Override
     default void close() {
     }

@@ -1,4 +1,4 @@
-/** A job as the engine drives it: the topics it reads and keeps, and the tasks that do its work, whatever they are made of. */
+/** The engine's view of a job, whichever API it is written in: its source topics, internal topics and tasks. */
 @Export
 @Version("0.1.0")
 package io.millrace.streams.flow;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the jobs of this node follow the cluster, on a thread of its own: jobs take their time to stop. */
+/** Applies cluster changes to this node's jobs. It uses its own thread, because stopping a job can be slow. */
 final class ClusterWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
@@ -29,7 +29,7 @@ final class ClusterWatch implements AutoCloseable {
 
     static ClusterWatch start(Cluster cluster, Jobs jobs, MadeJobs made, Placement placement) {
         ClusterWatch watch = new ClusterWatch(cluster, jobs, made, placement);
-        Thread.ofVirtual().name("jobs-follow-cluster").start(watch::run);
+        Thread.ofVirtual().name("jobs-cluster-watcher").start(watch::run);
         return watch;
     }
 
@@ -49,16 +49,16 @@ final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    /** @return whether all was done that is to be */
+    /** Returns true on success, or false if a retry is needed. */
     private boolean look() {
-        // First, for others wait for it.
+        // This comes first because other nodes wait for it.
         jobs.clusterChanged();
         try {
             made.follow();
             placement.decide(made.known().values(), jobs.list());
             return true;
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the nodes do not agree on their jobs yet; trying again: {}", e.toString());
+            LOG.warn("cannot synchronize jobs and shard assignments with the cluster, will retry: {}", e.toString());
             return false;
         }
     }

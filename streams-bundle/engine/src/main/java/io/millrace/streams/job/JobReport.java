@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** What several nodes tell of one job, as one. */
+/** Merges the status that several nodes report for one job. Counters are summed and the worst state wins. */
 final class JobReport {
 
     private static final List<String> SUMS = List.of("tasks", "restarts", "records", "records_per_second", "lag", "late_records", "dropped_records", "state_entries");
 
     private JobReport() {}
 
-    /** @param told by the nodes' ids; at least one */
+    /** @param reports each node's report by node id; must not be empty */
     static ObjectNode of(SortedMap<Integer, JsonNode> told) {
         ObjectNode all = told.values().stream().min(Comparator.comparingInt(JobReport::rank)).orElseThrow().deepCopy();
         told.values().forEach(one -> one.properties().stream().filter(member -> !all.has(member.getKey())).forEach(member -> all.set(member.getKey(), member.getValue())));
@@ -37,7 +37,7 @@ final class JobReport {
                 return rank;
             }
         }
-        // Of a newer release.
+        // An unknown state, reported by a newer release.
         return Integer.MAX_VALUE;
     }
 }

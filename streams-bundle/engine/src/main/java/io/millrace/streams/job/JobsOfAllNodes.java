@@ -22,11 +22,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** {@code /jobs} of any node: what nodes do together is told as one, and a key is looked up where it is. */
+/** Serves {@code /jobs} for the whole cluster: merges the status from all nodes and forwards store queries. */
 final class JobsOfAllNodes implements HttpResource {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
-    /** Longer than a store's answer takes. */
+    /** Longer than the timeout of a store query. */
     private static final Duration LIMIT = Duration.ofSeconds(12);
     private static final long END_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long PAUSE_MILLIS = 50;
@@ -60,7 +60,7 @@ final class JobsOfAllNodes implements HttpResource {
         if (call.path().size() <= 2) {
             return call.method().equals("GET") ? together(own, others.get(), call) : own;
         }
-        // A plan is the same everywhere; a key is at one node; a restart is for all.
+        // Every node has the same plan, one node has a given key, and a restart applies to all nodes.
         boolean isDone = own.status() < 300 && call.method().equals("GET");
         return isDone ? own : best(own, ask(others.get(), call, call.method()));
     }
@@ -84,7 +84,7 @@ final class JobsOfAllNodes implements HttpResource {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** One that has what was asked for; else one that may have it in a moment. */
+    /** Prefers a successful response, then a server error, which a retry may resolve, then the local response. */
     private static HttpAnswer best(HttpAnswer own, Map<Integer, HttpAnswer> told) {
         List<HttpAnswer> all = new ArrayList<>(List.of(own));
         all.addAll(told.values());
@@ -110,7 +110,7 @@ final class JobsOfAllNodes implements HttpResource {
         return isList ? HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports)) : reports.isEmpty() ? own : HttpAnswer.json(200, MAPPER.writeValueAsBytes(reports.get(0)));
     }
 
-    /** Whoever deletes a job may set its group's offsets next, and that takes an empty group. */
+    /** Waits until no node runs the deleted job. The caller may reset its offsets next, which needs an empty group. */
     private static void awaitEnd(OtherNodes others, HttpCall call, HttpAnswer own) throws InterruptedException {
         long end = System.nanoTime() + END_NANOS;
         while (own.status() < 300 && ask(others, call, "GET").values().stream().anyMatch(answer -> answer.status() == 200) && System.nanoTime() < end) {

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The jobs that were made through REST. Each is a file of the node, so that it is there after a restart; nodes of a cluster have the same ones, and tell each
- * other of changes. A job of the node's own {@code etc} folder stays what it is there, whatever others have under its name. Thread-safe.
+ * The jobs created through the REST API. Each is saved in a file so that it survives a restart. In a cluster, the jobs
+ * are also replicated to all nodes through the cluster metadata. A job defined in the node's own {@code etc} directory
+ * takes precedence over a replicated job of the same name. Thread-safe.
  */
 final class MadeJobs {
 
@@ -19,7 +20,7 @@ final class MadeJobs {
 
     private final Jobs jobs;
     private final JobFiles files;
-    /** Null as long as there is no broker. */
+    /** Null while no broker is available. */
     private Cluster cluster;
 
     MadeJobs(Jobs jobs, JobFiles files) {
@@ -27,15 +28,15 @@ final class MadeJobs {
         this.files = files;
     }
 
-    /** @param nodes null if the broker has gone */
+    /** @param newCluster null if the broker has stopped */
     synchronized void in(Cluster nodes) {
         cluster = nodes;
     }
 
     /**
-     * Durable on return.
+     * Creates a job. It is durable when this method returns.
      *
-     * @return whether it is new; false if there is one of that name, which stays
+     * @return false if a job of that name already exists; that job is left unchanged
      */
     synchronized boolean create(JobSpec spec) throws IOException {
         if (jobs.get(spec.name()).isPresent() || known().containsKey(spec.name())) {
@@ -47,7 +48,7 @@ final class MadeJobs {
             files.save(spec);
             return true;
         } catch (IOException | RuntimeException e) {
-            // Else it would run until the next start, and nobody was told that it does.
+            // Otherwise the job would run until the next restart, although the caller received an error.
             jobs.remove(spec.name());
             throw e;
         }
@@ -65,7 +66,7 @@ final class MadeJobs {
         }
     }
 
-    /** Has this node's jobs be those of the cluster, once it has told the others of what it had when it was alone. */
+    /** Makes the local jobs match the cluster's. The first call publishes the jobs created while standalone. */
     synchronized void follow() throws IOException {
         if (cluster == null || !cluster.isShared()) {
             return;
@@ -85,7 +86,7 @@ final class MadeJobs {
             if (!known.containsKey(name)) {
                 files.delete(name);
                 jobs.remove(name);
-                LOG.info("job {} was deleted at another node", name);
+                LOG.info("job {} was deleted on another node", name);
             }
         }
         for (JobSpec spec : known.values()) {
@@ -93,7 +94,7 @@ final class MadeJobs {
                 files.save(spec);
                 jobs.remove(spec.name());
                 jobs.add(spec, false);
-                LOG.info("job {} was made at another node", spec.name());
+                LOG.info("job {} was created on another node", spec.name());
             }
         }
     }
@@ -104,7 +105,7 @@ final class MadeJobs {
         return own;
     }
 
-    /** Those of all nodes, by name; none as long as this one is alone. */
+    /** Returns the cluster's jobs by name. The map is empty on a standalone node. */
     synchronized Map<String, JobSpec> known() throws IOException {
         Map<String, JobSpec> known = new TreeMap<>();
         if (cluster == null || !cluster.isShared()) {
@@ -115,7 +116,7 @@ final class MadeJobs {
                 JobSpec spec = JobSpec.read(new ByteArrayInputStream(value.getValue()), "job " + value.getKey() + " of the cluster");
                 known.put(spec.name(), spec);
             } catch (IllegalArgumentException e) {
-                LOG.warn("a job of another node is not used: {}", e.getMessage());
+                LOG.warn("ignoring an invalid job definition from another node: {}", e.getMessage());
             }
         }
         return known;

@@ -21,28 +21,32 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Which node does what of the jobs. The node that has the duty decides it from who is there, and all know it as values of the cluster: for each job the ids of
- * its shares' nodes, with commas. Thread-safe.
+ * Decides which node runs which shard of each job. The node with the leader role assigns the shards to the live nodes.
+ * It stores the assignment in the cluster metadata: for each job, the comma-separated node ids of its shards.
+ * Thread-safe.
  */
 final class Placement {
 
     static final String DUTY = "streams";
     private static final String PLACES = "job-places";
-    /** Kind of the values by which nodes tell that they do shares: the word, and {@code SHARES NAME} in a line for each job that a file asks for there. */
+    /**
+     * The kind of metadata value by which a node registers as a worker. The value is {@link #WORD}, followed by one
+     * line {@code SHARD_COUNT JOB_NAME} for each job defined in a file on that node.
+     */
     private static final String WORKERS = "job-workers";
     private static final String WORD = "shares";
-    /** Enough for an even spread over two, three and six nodes; each commits for itself. */
+    /** Six shards divide evenly among two, three or six nodes. Each shard commits its own transactions. */
     private static final int SHARES = 6;
 
-    /** What a node does of the jobs. */
+    /** How this node runs jobs: not at all, as the only node, or by assigned shards. */
     enum Part { NOTHING, ALL, SHARES }
 
     private final Cluster cluster;
     private final IntSupplier id;
-    /** The last that is known. */
+    /** The last known id of this node. */
     private final AtomicInteger self = new AtomicInteger(-1);
 
-    /** @param id this node's; negative while it is in no cluster */
+    /** @param id returns this node's id, or a negative number while the node is not in a cluster */
     Placement(Cluster cluster, IntSupplier id) {
         this.cluster = cluster;
         this.id = id;
@@ -54,13 +58,14 @@ final class Placement {
     }
 
     /**
-     * Who does shares and is cut off goes on: if others take them over, they fence it, and it learns that when it is back. So a moment without a lease costs
-     * nothing.
+     * Returns the mode for the current cluster state. A node that loses contact keeps running its shards, so a brief
+     * loss of its lease interrupts nothing. If other nodes take the shards over, they fence this node, which finds out
+     * when it reconnects.
      */
     Part part(Part before) {
         boolean has = cluster.has(DUTY);
         if (before == Part.ALL && cluster.nodes().size() == 1) {
-            // Others are about to join, or the only one that could take its jobs over has gone.
+            // Other nodes are about to join, or the only node that could take over the jobs has left.
             return Part.ALL;
         }
         if (cluster.isShared()) {
@@ -69,10 +74,10 @@ final class Placement {
         return has ? Part.ALL : Part.NOTHING;
     }
 
-    /** Why nothing is done here. */
+    /** Explains why this node runs no jobs. */
     String elsewhere() {
         ClusterNode holder = cluster.isShared() ? null : cluster.holder(DUTY);
-        return cluster.isShared() ? "this node does not reach the others, so that jobs run on those" : holder == null ? "jobs run on no node yet"
+        return cluster.isShared() ? "this node cannot reach the cluster, so jobs run on the other nodes" : holder == null ? "no node runs jobs yet"
                 : "jobs run on node " + holder.id();
     }
 
@@ -80,7 +85,11 @@ final class Placement {
         return cluster.nodes().stream().filter(ClusterNode::live).map(ClusterNode::id).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** @param divided whether nodes do parts of the job; else one of them does it; @return empty if it is not decided yet */
+    /**
+     * Returns the job's shards that are assigned to this node, or empty if the job has no assignment yet.
+     *
+     * @param sharded whether the job can be split into shards; otherwise one node runs all of it
+     */
     Optional<Set<Share>> own(String job, boolean divided) {
         List<Integer> nodes = read(cluster.values(PLACES).get(job));
         int node = self();
@@ -107,11 +116,11 @@ final class Placement {
     }
 
     /**
-     * Tells the others that this node does shares and, if that is for this node to do, gives every share to a node.
+     * Registers this node as a worker. If this node has the leader role, also assigns every shard to a node.
      *
-     * @param made known to all nodes
-     * @param jobs of this node
-     * @throws RuntimeException if the nodes cannot agree on it now
+     * @param restJobs the jobs created through the REST API, which all nodes know
+     * @param jobs     the jobs of this node
+     * @throws RuntimeException if the cluster metadata cannot be updated now
      */
     void decide(Collection<JobSpec> made, Collection<Job> jobs) {
         if (!cluster.isShared() || self() < 0) {
@@ -129,11 +138,14 @@ final class Placement {
         before.keySet().stream().filter(job -> !next.containsKey(job)).forEach(job -> put(PLACES, job, ""));
     }
 
-    /** A job of a file is done where that file is, and one that was made through REST everywhere but where a file has its name. */
+    /**
+     * A job defined in a file runs on the nodes that have the file. A job created through the REST API runs on all
+     * nodes except those where a file defines a job of the same name.
+     */
     private Map<String, Wish> wishes(Collection<JobSpec> made) {
         Set<Integer> live = live();
         Map<String, byte[]> workers = cluster.values(WORKERS);
-        // Of several releases, only the newer ones do shares.
+        // In a mixed-version cluster, nodes of older releases do not register and cannot run shards.
         live.removeIf(node -> !workers.containsKey(Integer.toString(node)));
         Map<String, Wish> wishes = new HashMap<>();
         workers.forEach((node, files) -> {
@@ -158,13 +170,13 @@ final class Placement {
         return new Wish(Math.max(one.shares(), other.shares()), nodes);
     }
 
-    /** At least as many as the job is to have threads. */
+    /** Returns the job's shard count, which is at least its number of threads. */
     private static int shares(JobSpec spec) {
         String threads = spec.config().getOrDefault("num.stream.threads", "1").strip();
         return threads.matches("\\d{1,2}") ? Math.max(SHARES, Math.min(64, Integer.parseInt(threads))) : SHARES;
     }
 
-    /** Only what is new. */
+    /** Writes the value if it has changed. An empty value deletes the entry. */
     private void put(String kind, String name, String value) {
         byte[] known = cluster.values(kind).get(name);
         if (!value.equals(known == null ? "" : text(known))) {

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
-/** The flow of a job that is written against {@code io.millrace.streams}. */
+/** The flow of a job written in the {@code io.millrace.streams} DSL. */
 record PlannedFlow(String job, Plan plan) implements Flow {
 
     @Override

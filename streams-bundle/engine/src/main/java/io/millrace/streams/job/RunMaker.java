@@ -21,15 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes runs of what jobs ask for.
+ * Creates the {@link Run} for a job specification.
  *
- * @param hosts of programs that are written for other engines
+ * @param hosts the hosts of programs written for other engines, such as Kafka Streams
  */
 record RunMaker(List<ProgramHost> hosts, Broker broker, LocalLogs logs, Placement placement) {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunMaker.class);
 
-    /** @param provided class names of the plugin, by what jobs call them */
+    /** @param provided the plugin's job classes, by the name that job specifications use */
     Definition define(JobSpec spec, Plugin plugin, Map<String, String> provided) throws PluginException {
         String className = provided.get(spec.job());
         if (className == null) {
@@ -54,14 +54,14 @@ record RunMaker(List<ProgramHost> hosts, Broker broker, LocalLogs logs, Placemen
         }
     }
 
-    /** @param part of the jobs that this node does */
+    /** @param mode how this node runs jobs */
     Run make(Job job, Plugin plugin, Map<String, String> provided, Placement.Part part) throws PluginException {
         JobSpec spec = job.spec();
         try {
             Definition definition = define(spec, plugin, provided);
             return switch (definition) {
                 case Definition.Planned own -> {
-                    // Its tasks ask each other how far they are, so that one node does all of them.
+                    // Tasks of a DSL job check each other's progress, so they must all run on one node.
                     Flow flow = new PlannedFlow(spec.name(), own.plan());
                     yield make(job, plugin, definition, part, flow, _ -> flow);
                 }
@@ -83,13 +83,13 @@ record RunMaker(List<ProgramHost> hosts, Broker broker, LocalLogs logs, Placemen
         boolean together = part == Placement.Part.SHARES;
         Function<Share, JobRun> maker = share -> new JobRun(job.spec(), definition, flows.apply(share), plugin.classLoader(), broker, logs, job.counters(), share,
                 together || broker.isForeign());
-        // Made in any case, as it says what is wrong with the configuration.
+        // Always created, because the constructor validates the configuration.
         JobRun all = maker.apply(Share.ALL);
         boolean divided = definition instanceof Definition.Hosted;
         return together ? new SpreadRun(job.spec(), job.counters(), definition, flow, logs, () -> placement.own(job.spec().name(), divided), maker) : all;
     }
 
-    /** Other nodes may have done what this one has on disk since. */
+    /** Deletes the job's local state. It may be stale, because other nodes may have run the tasks since. */
     private void forget(JobSpec spec, Placement.Part part) {
         if (part == Placement.Part.SHARES) {
             try {

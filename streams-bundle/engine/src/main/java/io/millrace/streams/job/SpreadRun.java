@@ -17,13 +17,13 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * What a node of several does of a job on the platform's own engine: the shares that it is given. Each has lives and restarts of its own, so that one that comes,
- * goes or fails leaves the others alone.
+ * Runs the shards of a job that are assigned to this node, on Millrace's engine. Each shard starts and restarts
+ * independently, so adding, removing or losing one does not affect the others.
  */
 final class SpreadRun extends Run {
 
     private final Definition definition;
-    /** As it was with the topics that there were. */
+    /** The flow, resolved against the topics that existed at the last check. */
     private Flow flow;
     private final LocalLogs logs;
     private final Supplier<Optional<Set<Share>>> given;
@@ -32,7 +32,7 @@ final class SpreadRun extends Run {
     private final Semaphore changes = new Semaphore(0);
     private volatile boolean abandoned;
 
-    /** @param given what this node is to do now; empty as long as that is not decided */
+    /** @param assignment returns this node's current shards, or empty while the job has no assignment */
     SpreadRun(JobSpec spec, JobCounters counters, Definition definition, Flow flow, LocalLogs logs, Supplier<Optional<Set<Share>>> given,
             Function<Share, JobRun> maker) {
         super(spec, counters);
@@ -96,7 +96,7 @@ final class SpreadRun extends Run {
             }
         }
         status = lacking.map(what -> new Status(JobState.WAITING, what))
-                .orElse(decided.isEmpty() ? new Status(JobState.STARTING, "") : new Status(JobState.ELSEWHERE, "other nodes do it"));
+                .orElse(decided.isEmpty() ? new Status(JobState.STARTING, "") : new Status(JobState.ELSEWHERE, "the job runs on other nodes"));
     }
 
     private Optional<String> lacks() {
@@ -104,17 +104,17 @@ final class SpreadRun extends Run {
             flow = JobTopics.among(flow, logs);
             return flow.lacks(logs::partitions);
         } catch (RuntimeException e) {
-            // The first share says what is wrong.
+            // The first shard reports the error.
             return Optional.empty();
         }
     }
 
-    /** The most partitions that a part of it has: shares beyond have nothing to do. */
+    /** Returns the highest task count of any sub-topology. Shards with that number or a higher one have no tasks. */
     private int widest() {
         try {
             return flow.layout(topic -> logs.partitions(topic).orElse(0)).tasks().stream().mapToInt(Integer::intValue).max().orElse(1);
         } catch (IllegalArgumentException e) {
-            // The first share says what is wrong.
+            // The first shard reports the error.
             return 1;
         }
     }
@@ -135,10 +135,10 @@ final class SpreadRun extends Run {
         return definition;
     }
 
-    /** Whichever share has the key. */
+    /** Queries each local shard until one has the key. */
     @Override
     String ask(String store, String key) {
-        HttpError refused = new HttpError(404, "this node has no state of job " + spec.name());
+        HttpError refused = new HttpError(404, "this node has no state for job " + spec.name());
         for (JobRun share : shares.values()) {
             try {
                 return share.ask(store, key);

@@ -11,26 +11,31 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Gives each share of each job to a node. The shares of a job are spread evenly; what a node does stays there as long as that is so, and if a node goes, only
- * what it did moves. Jobs with few partitions have work in their first shares alone, so that those are spread evenly, too.
+ * A sticky assignor of job shards to nodes. It spreads each job's shards evenly, and moves a shard only to restore the
+ * balance or because its node has left. A job with few partitions has tasks only in its first shards, so shards with the
+ * same number are also balanced across jobs.
  */
 public final class Places {
 
     private static final int NOBODY = -1;
 
-    /** @param nodes that can do the job, by id */
+    /**
+     * The shard count of a job and the nodes that can run it.
+     *
+     * @param nodes the ids of the eligible nodes
+     */
     public record Wish(int shares, Set<Integer> nodes) {}
 
     private final Map<String, List<Integer>> places = new TreeMap<>();
-    /** How many shares of each number a node has, over all jobs. */
+    /** For each node and shard number, how many such shards the node has across all jobs. */
     private final Map<Integer, Map<Integer, Integer>> numbers = new HashMap<>();
 
     private Places() {}
 
     /**
-     * @param before the node of each share, by job
-     * @param wishes by job
-     * @return the same for all jobs that some node can do
+     * @param previous the previous assignment: for each job, the node of each shard
+     * @param demands  the demand of each job
+     * @return the new assignment, without the jobs that have no eligible node
      */
     public static Map<String, List<Integer>> of(Map<String, List<Integer>> before, Map<String, Wish> wishes) {
         Places next = new Places();

@@ -1,15 +1,15 @@
 package io.millrace.streams.place;
 
 /**
- * A part of a job that one node does: all of its tasks over every so manieth partition. Which partitions those are never changes, so that whoever takes a share
- * over fences whoever had it, by the share's transactional id alone.
+ * The unit of a job that is assigned to a node: all tasks whose partition modulo {@code count} equals {@code number}.
+ * A shard's partitions never change, so its transactional id is enough for a new owner to fence the previous one.
  *
- * @param number from 0
- * @param of     how many shares the job has; 1 for a job that is not divided
+ * @param number the shard number, starting at 0
+ * @param count  the job's shard count, which is 1 if the job is not sharded
  */
 public record Share(int number, int of) implements Comparable<Share> {
 
-    /** What a node has that does the job alone. */
+    /** The only shard of a job that runs entirely on one node. */
     public static final Share ALL = new Share(0, 1);
 
     public boolean isAll() {
@@ -21,15 +21,15 @@ public record Share(int number, int of) implements Comparable<Share> {
     }
 
     /**
-     * No job's name has a slash, so no other job has this id.
+     * Returns the shard's transactional id. Job names cannot contain a slash, so a sharded id is unique to its job.
      *
-     * @param thread of the threads that do a whole job
+     * @param thread the thread number, used only if the job is not sharded
      */
     public String transactionalId(String job, int thread) {
         return isAll() ? job + "-" + thread : job + "/" + of + "/" + number;
     }
 
-    /** Whether an id is one of this job under another division, whose shares may have the same partitions. */
+    /** Returns whether the id belongs to this job with a different shard count, and so may cover the same partitions. */
     public boolean isRival(String job, String transactionalId) {
         if (!transactionalId.startsWith(job)) {
             return false;

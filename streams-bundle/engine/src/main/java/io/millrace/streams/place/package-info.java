@@ -1,2 +1,2 @@
-/** How the nodes of a cluster divide jobs among them. No threads, clocks or sockets here. */
+/** Splits jobs into shards and assigns the shards to nodes. Uses no threads, clocks or sockets. */
 package io.millrace.streams.place;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.utils.Utils;
 
-/** An input whose records go into a chain of steps. */
+/** An input partition of a DSL job. It deserializes records and passes them to a chain of steps. */
 final class SourcePartition extends InputPartition {
 
     private final Serde<Object> key;

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Batches are byte for byte what Kafka's own classes write. */
+/** Checks that batches are byte for byte the same as those that Kafka's own classes write. */
 @Tag(Suite.SEEDED)
 class BatchTest {
 
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 
     private static byte[] bytes(Random random) {
-        // Lengths at which a number gets a byte more are among them.
+        // Includes the lengths at which a varint needs another byte.
         int size = random.nextInt(4) == 0 ? random.nextInt(20_000) : random.nextInt(140);
         byte[] bytes = new byte[size];
         random.nextBytes(bytes);
@@ -80,7 +80,7 @@ class BatchTest {
             if (compression.type() == Compression.NONE.type()) {
                 assertThat(sealed.buffer()).isEqualTo(expected.buffer());
             } else {
-                // Where blocks end depends on how they are written.
+                // Compression block boundaries depend on the write pattern, so compare the records.
                 List<Record> found = new ArrayList<>();
                 one.forEach(found::add);
                 List<Record> wanted = new ArrayList<>();

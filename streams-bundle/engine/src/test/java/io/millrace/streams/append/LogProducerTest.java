@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The producer in the process of the real broker, beside Kafka's own clients. */
+/** Tests the in-process producer against the real broker, and compares it with Kafka's clients. */
 @Timeout(60)
 @Tag(Suite.SEEDED)
 class LogProducerTest {
@@ -220,7 +220,7 @@ class LogProducerTest {
             for (int i = 0; i < 10; i++) {
                 producer.send(new ProducerRecord<>("narrow", new byte[500]));
             }
-            // Small ones are not put into a batch that the topic does not take.
+            // Small records are not combined into a batch that exceeds the topic's max.message.bytes.
             producer.commitTransaction();
         }
     }

@@ -13,12 +13,15 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** The real broker in this process. As in the platform, it has Kafka's classes of its own, and shares with others those of the JDK and of the API. */
+/**
+ * The real broker, running in this process. As in the platform, it has its own copy of Kafka's classes and shares only
+ * those of the JDK and the Millrace API.
+ */
 public final class RunningBroker implements AutoCloseable {
 
     private static final Path KAFKA = Path.of("target", "broker", "kafka-clients.jar");
 
-    /** Looks at home first. */
+    /** Loads the broker's and Kafka's classes itself instead of delegating to its parent. */
     private static final class Home extends URLClassLoader {
 
         Home(URL... home) {
@@ -78,7 +81,7 @@ public final class RunningBroker implements AutoCloseable {
         return logs;
     }
 
-    /** Settings of a Kafka client. */
+    /** Returns a Kafka client configuration for this broker, with the given key-value pairs added. */
     public Map<String, Object> client(String... settings) {
         Map<String, Object> all = new HashMap<>(Map.of("bootstrap.servers", broker.bootstrapServers()));
         for (int i = 0; i < settings.length; i += 2) {

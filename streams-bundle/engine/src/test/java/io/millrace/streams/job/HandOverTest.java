@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes of a cluster as the broker sees them: two runs of one job, each with what it is given of it. */
+/** Simulates two cluster nodes with two runs of one job on the same broker, each with its own shard assignment. */
 @Timeout(120)
 class HandOverTest {
 
@@ -42,7 +42,7 @@ class HandOverTest {
     @TempDir
     private Path folder;
 
-    /** A node's part of the job. */
+    /** One node's run of the job. */
     private static final class Part implements AutoCloseable {
 
         private volatile Set<Share> given = Set.of();
@@ -96,18 +96,18 @@ class HandOverTest {
                 former.awaitTasks(1);
                 count(events, counts, seen, 1);
 
-                // The other one is still starting.
+                // The new owner is still starting.
                 former.give(Set.of());
                 count(events, counts, seen, 2);
                 count(events, counts, seen, 3);
 
                 next.give(Set.of(Share.ALL));
                 next.awaitTasks(1);
-                // Without a record to commit, too, it hears that it is fenced.
+                // The previous owner detects that it is fenced even though it has no record to commit.
                 former.awaitTasks(0);
                 count(events, counts, seen, 4);
                 assertThat(seen).as("each event is counted once").isEqualTo(LongStream.rangeClosed(1, 4).boxed().toList());
-                assertThat(policy(broker, "counting-job.checkpoint-changelog")).as("positions last as long as the state").isEqualTo("compact");
+                assertThat(policy(broker, "counting-job.checkpoint-changelog")).as("offsets are retained as long as the state").isEqualTo("compact");
             }
         }
     }

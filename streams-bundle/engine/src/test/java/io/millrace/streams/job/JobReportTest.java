@@ -13,7 +13,7 @@ class JobReportTest {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    /** As a client reads it. */
+    /** Returns the merged report as a client would parse it. */
     private static JsonNode report(Map<Integer, JsonNode> told) throws JsonProcessingException {
         return MAPPER.readTree(JobReport.of(new TreeMap<>(told)).toString());
     }
@@ -25,7 +25,7 @@ class JobReportTest {
         JsonNode fails = MAPPER.readTree("""
                 {"name": "words", "state": "FAILED", "detail": "record lines-1@7 cannot be read", "engine": "millrace", "tasks": 1, "records": 5, "lag": 9}""");
         JsonNode waits = MAPPER.readTree("""
-                {"name": "words", "state": "ELSEWHERE", "detail": "other nodes do it"}""");
+                {"name": "words", "state": "ELSEWHERE", "detail": "the job runs on other nodes"}""");
 
         assertThat(report(Map.of(1, runs, 2, fails, 3, waits))).isEqualTo(MAPPER.readTree("""
                 {"name": "words", "state": "FAILED", "detail": "record lines-1@7 cannot be read", "engine": "millrace", "tasks": 3, "records": 15, "lag": 10,

@@ -22,7 +22,7 @@ class MadeJobsTest {
 
     private final Shared cluster = new Shared();
 
-    /** What nodes have in common, in one process. */
+    /** The cluster metadata, kept in memory. */
     private static final class Shared implements Cluster {
 
         private final Map<String, byte[]> values = new TreeMap<>();
@@ -68,7 +68,7 @@ class MadeJobsTest {
         }
     }
 
-    /** One process over a data folder. */
+    /** One node process with its data directory. */
     private final class Node {
 
         private final JobFiles files;
@@ -146,7 +146,7 @@ class MadeJobsTest {
 
         first.made.delete("counts");
         assertThat(first.made.create(changed)).isTrue();
-        assertThat(first.made.create(COUNTS)).as("there is one").isFalse();
+        assertThat(first.made.create(COUNTS)).as("the name is taken").isFalse();
         second.made.follow();
         third.made.follow();
 

@@ -20,12 +20,12 @@ class PlacementTest {
     private static final JobSpec MADE = new JobSpec("made", "WordCount", Map.of());
     private static final JobSpec WIDE = new JobSpec("wide", "WordCount", Map.of("num.stream.threads", "8"));
 
-    /** What all nodes have in common. */
+    /** The cluster metadata that all nodes share. */
     private final Map<String, Map<String, byte[]>> values = new HashMap<>();
     private final Set<Integer> live = new TreeSet<>();
     private boolean shared = true;
 
-    /** The cluster as one node sees it. The live one with the lowest id has all duties. */
+    /** One node's view of the cluster. The live node with the lowest id has all leader roles. */
     private record View(PlacementTest all, int id) implements Cluster {
 
         @Override
@@ -74,7 +74,7 @@ class PlacementTest {
         return new Placement(new View(this, node), () -> node);
     }
 
-    /** All that are there tell of themselves, and then one decides. */
+    /** Runs two rounds: all live nodes register in the first, so the leader assigns to all of them in the second. */
     private void decide(List<JobSpec> made, Map<Integer, JobSpec> files) {
         for (int round = 0; round < 2; round++) {
             live.forEach(node -> of(node).decide(made, files.containsKey(node) ? List.of(new Job(files.get(node), true)) : List.of()));
@@ -118,7 +118,7 @@ class PlacementTest {
         assertThat(own(1, "made")).isEmpty();
         assertThat(own(2, "made")).hasSize(3);
         decide(List.of(MADE), Map.of(2, MADE));
-        assertThat(own(2, "made")).as("its own job of that name is another one").isEmpty();
+        assertThat(own(2, "made")).as("its file defines a different job of that name").isEmpty();
     }
 
     @Test

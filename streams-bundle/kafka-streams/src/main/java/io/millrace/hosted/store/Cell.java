@@ -1,15 +1,15 @@
 package io.millrace.hosted.store;
 
-/** A value's place in a store. */
+/** An entry of a heap store. */
 class Cell {
 
-    /** Null if it was deleted since the last commit. */
+    /** Null if the entry was deleted since the last commit. */
     byte[] value;
-    /** What it takes of the heap, about. */
+    /** Returns the estimated heap usage of an entry in bytes. */
     static long bytes(int key, byte[] value) {
         return value == null ? 0 : HeapRoom.ENTRY + key + value.length;
     }
 
-    /** Null if nothing happened to it since the last commit. */
+    /** Null if the entry has not changed since the last commit. */
     Change change;
 }

@@ -3,19 +3,19 @@ package io.millrace.hosted.store;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.processor.internals.ProcessorRecordContext;
 
-/** What happened to a cell since the last commit. */
+/** The uncommitted change of a store entry. */
 final class Change {
 
     final Bytes key;
     final Cell cell;
-    /** Whether the changelog has a value. */
+    /** Whether the changelog has a value for the key. */
     final boolean stored;
-    /** Of the last update. */
+    /** The record context of the last update. */
     ProcessorRecordContext record;
 
-    /** Whether it still has to be handed on; then it stands in the order of the last updates. */
+    /** Whether the change has yet to be forwarded downstream. If so, it is linked into a list in update order. */
     boolean unsent;
-    /** What was handed on last. */
+    /** The value that was last forwarded. */
     byte[] before;
     Change previous;
     Change next;

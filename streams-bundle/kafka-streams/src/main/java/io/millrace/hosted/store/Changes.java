@@ -12,21 +12,22 @@ import org.apache.kafka.streams.query.Position;
 import org.apache.kafka.streams.state.internals.CacheFlushListener;
 
 /**
- * The changes of a store since the last commit. If the store has a cache, they are handed on once per key and commit, in the order of their last updates;
- * the changelog gets the last value of each key in any case.
+ * Buffers a store's changes since the last commit, and acts as both record cache and changelog writer. With caching
+ * enabled, changes are forwarded downstream once per key and commit, in the order of their last update. The changelog
+ * always receives only the last value of each key.
  */
 final class Changes {
 
-    /** What a changelog's record is made of. */
+    /** Converts a store entry to a changelog record. */
     interface Format {
 
-        /** In the changelog. */
+        /** Returns the key of the changelog record. */
         Bytes key(Change change);
 
-        /** In the changelog. */
+        /** Returns the value of the changelog record. */
         byte[] value(byte[] value);
 
-        /** @param update of the record that made the last change */
+        /** @param updateTimestamp the timestamp of the input record that caused the last update */
         long timestamp(byte[] value, long update);
     }
 
@@ -47,7 +48,7 @@ final class Changes {
     private boolean atOnce;
     private CacheFlushListener<byte[], byte[]> listener;
     private boolean withOld;
-    /** Ends of the list of those that are to be handed on. */
+    /** The head and tail of the list of changes to forward. */
     private Change first;
     private Change last;
 
@@ -57,18 +58,18 @@ final class Changes {
         this.format = format;
     }
 
-    /** @param whenGone told about each cell that has no value any more, once that is in the changelog */
+    /** @param deleteListener called for each deleted entry after its tombstone is written to the changelog */
     void open(InternalProcessorContext<?, ?> toContext, Consumer<Change> whenGone) {
         context = toContext;
         gone = whenGone;
     }
 
-    /** Hands on each update, as a cache without room does. */
+    /** Forwards each update immediately, like a record cache of size 0. */
     void sendAtOnce() {
         atOnce = true;
     }
 
-    /** Writes no changelog: there is none, or others write it, as with a table that is read from a topic. */
+    /** Disables the changelog. The store has none, or its source topic serves as the changelog. */
     void logNothing() {
         logged = false;
     }
@@ -80,10 +81,10 @@ final class Changes {
     }
 
     /**
-     * To be called for each update.
+     * Records an update.
      *
-     * @param key    by which the listener knows it
-     * @param before what the listener is to know as the old value, if it has not been told of another since the last commit
+     * @param key      the key to pass to the flush listener
+     * @param oldValue the old value for the flush listener; ignored if an earlier update is still to be forwarded
      */
     void put(Bytes key, Cell cell, byte[] before, byte[] value) {
         Change change = cell.change;
@@ -131,7 +132,10 @@ final class Changes {
         change.next = null;
     }
 
-    /** Hands on what waits for it, and writes it to the changelog while it is at hand. What that changes in this store is handed on, too. */
+    /**
+     * Forwards the pending changes, and writes each to the changelog in the same pass. Also forwards any updates that
+     * downstream processors make to this store meanwhile.
+     */
     void send() {
         while (first != null) {
             Change change = first;
@@ -160,7 +164,7 @@ final class Changes {
         }
     }
 
-    /** Writes to the changelog what is not there yet. */
+    /** Writes the remaining changes to the changelog. */
     void log() {
         unlogged.forEach(this::log);
         unlogged.clear();

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.apache.kafka.common.utils.Bytes;
 
-/** How stores write their changelogs. */
+/** The changelog formats of the heap stores. */
 final class Formats {
 
     static final Changes.Format PLAIN = new Changes.Format() {
@@ -24,7 +24,7 @@ final class Formats {
         }
     };
 
-    /** In the store a value's time stands before it; in the changelog it is the record's. */
+    /** The store prefixes each value with its timestamp. The changelog uses the record timestamp instead. */
     static final Changes.Format TIMESTAMPED = new Changes.Format() {
         @Override
         public Bytes key(Change change) {

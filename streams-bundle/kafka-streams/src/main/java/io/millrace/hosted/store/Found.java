@@ -9,7 +9,7 @@ import org.apache.kafka.streams.kstream.Windowed;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.WindowStoreIterator;
 
-/** Cells that were found, for whoever goes through them: with the values that they had then. */
+/** Iterates over a copy of the matching entries, so later updates of the store are not visible. */
 class Found<K> implements KeyValueIterator<K, byte[]> {
 
     private final List<KeyValue<K, byte[]>> found;
@@ -19,7 +19,7 @@ class Found<K> implements KeyValueIterator<K, byte[]> {
         this.found = cells.stream().map(cell -> new KeyValue<>(key.apply(cell), cell.value.clone())).toList();
     }
 
-    /** By times. */
+    /** The variant whose keys are window start times. */
     static final class Times extends Found<Long> implements WindowStoreIterator<byte[]> {
 
         Times(List<TimedCell> cells) {
@@ -27,7 +27,7 @@ class Found<K> implements KeyValueIterator<K, byte[]> {
         }
     }
 
-    /** By windows or sessions. */
+    /** Returns an iterator whose keys are windows or sessions. */
     static KeyValueIterator<Windowed<Bytes>, byte[]> windows(List<TimedCell> cells, Function<TimedCell, Windowed<Bytes>> window) {
         return new Found<>(cells, window);
     }
@@ -55,6 +55,6 @@ class Found<K> implements KeyValueIterator<K, byte[]> {
 
     @Override
     public void close() {
-        // Holds nothing.
+        // There are no resources to release.
     }
 }

@@ -2,21 +2,21 @@ package io.millrace.hosted.store;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the state of all jobs together may take of the heap. Thread-safe. */
+/** The heap budget that the state of all jobs shares. Thread-safe. */
 public final class HeapRoom {
 
-    /** Of an entry beside its key and value: objects that hold them, their headers, and the hash table's part. */
+    /** The bytes per entry in addition to its key and value: wrapper objects, object headers and the hash table slot. */
     static final int ENTRY = 120;
 
     private final long most;
     private final AtomicLong taken = new AtomicLong();
 
-    /** @param most in bytes */
+    /** @param maxBytes the size of the budget */
     public HeapRoom(long most) {
         this.most = most;
     }
 
-    /** @param bytes more than before; fewer if negative; @return whether all fits */
+    /** Reserves bytes, or releases them if negative. Returns whether the total is still within the budget. */
     public boolean take(long bytes) {
         return taken.addAndGet(bytes) <= most;
     }

@@ -10,10 +10,13 @@ import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.SessionStore;
 import org.apache.kafka.streams.state.internals.SessionKeySchema;
 
-/** A value per key and session. */
+/** A session store on the heap. */
 final class HeapSessions extends TimedStore implements SessionStore<Bytes, byte[]> {
 
-    /** As long as Kafka Streams' at least: where there is a cache, a late record may still join a session that is older than the retention. */
+    /**
+     * The minimum segment interval, as in Kafka Streams. With caching enabled, a late record may still merge into a
+     * session that is older than the retention period.
+     */
     private static final long SEGMENT_MILLIS = 60_000;
 
     HeapSessions(String name, long retention, boolean cached) {

@@ -2,20 +2,20 @@ package io.millrace.hosted.store;
 
 import org.apache.kafka.streams.processor.StateStore;
 
-/** A store whose changes leave at a commit. */
+/** A state store on the heap that writes its changelog at commit time. */
 public interface HeapStore extends StateStore {
 
-    /** Writes to the changelog what has changed since the last call. After all caches have handed on what they hold back. */
+    /** Writes the changes since the last call to the changelog. Call it after all caches have been flushed. */
     void writeChanges();
 
-    /** To be called before its first change, if caches have no room: then each update is handed on at once. */
+    /** Forwards each update immediately. Call it before the first update if the cache size is 0. */
     void sendAtOnce();
 
-    /** To be called before its first change, if its changes are in no changelog, or come from there. */
+    /** Disables the changelog. Call it before the first update if the store has none or is fed from it. */
     void logNothing();
 
     long entries();
 
-    /** What it takes of the heap, about. */
+    /** Returns the estimated heap usage in bytes. */
     long bytes();
 }

@@ -22,13 +22,13 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.internals.CacheFlushListener;
 import org.apache.kafka.streams.state.internals.CachedStateStore;
 
-/** A value per key. */
+/** A key-value store on the heap. */
 class HeapTable implements KeyValueStore<Bytes, byte[]>, CachedStateStore<byte[], byte[]>, HeapStore {
 
     private final String name;
     private final Changes changes;
     private final Map<Bytes, Cell> cells = new HashMap<>();
-    /** The same in the order of the keys; null until somebody asks for a range. */
+    /** A sorted index of the same entries. Null until the first range query. */
     private NavigableMap<Bytes, Cell> ordered;
     private long bytes;
     private boolean open;
@@ -38,11 +38,11 @@ class HeapTable implements KeyValueStore<Bytes, byte[]>, CachedStateStore<byte[]
         this.changes = new Changes(name, cached, format);
     }
 
-    /** Of values alone. */
+    /** Creates a store for values without timestamps. */
     static HeapTable plain(String name, boolean cached) {
         return new HeapTable(name, cached, Formats.PLAIN) {
 
-            /** Others may hold the array, and change it. */
+            /** The caller may keep the array and modify it. */
             @Override
             byte[] own(byte[] value) {
                 return value == null ? null : value.clone();
@@ -50,7 +50,7 @@ class HeapTable implements KeyValueStore<Bytes, byte[]>, CachedStateStore<byte[]
         };
     }
 
-    /** Passes on an array that nobody else writes to, in or out. */
+    /** Copies a value on its way into or out of the store, if other code could modify the array. */
     byte[] own(byte[] value) {
         return value;
     }
@@ -173,7 +173,7 @@ class HeapTable implements KeyValueStore<Bytes, byte[]>, CachedStateStore<byte[]
         try {
             end = Bytes.increment(from);
         } catch (IndexOutOfBoundsException e) {
-            // There are no greater keys.
+            // The prefix consists of 0xFF bytes, so the range has no upper bound.
             return new Entries(above.entrySet());
         }
         return new Entries(above.headMap(end, false).entrySet());
@@ -216,7 +216,7 @@ class HeapTable implements KeyValueStore<Bytes, byte[]>, CachedStateStore<byte[]
 
     @Override
     public void clearCache() {
-        // For standby tasks.
+        // Only needed when an active task becomes a standby task.
     }
 
     @Override
@@ -253,7 +253,7 @@ class HeapTable implements KeyValueStore<Bytes, byte[]>, CachedStateStore<byte[]
         ordered = null;
     }
 
-    /** Passes over what was deleted, also meanwhile. */
+    /** Skips deleted entries, including those deleted during the iteration. */
     private final class Entries implements KeyValueIterator<Bytes, byte[]> {
 
         private final Iterator<Map.Entry<Bytes, Cell>> entries;
@@ -294,7 +294,7 @@ class HeapTable implements KeyValueStore<Bytes, byte[]>, CachedStateStore<byte[]
 
         @Override
         public void close() {
-            // Holds nothing.
+            // There are no resources to release.
         }
     }
 }

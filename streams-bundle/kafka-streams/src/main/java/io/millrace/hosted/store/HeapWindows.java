@@ -11,17 +11,17 @@ import org.apache.kafka.streams.state.WindowStore;
 import org.apache.kafka.streams.state.WindowStoreIterator;
 import org.apache.kafka.streams.state.internals.WindowKeySchema;
 
-/** A value per key and window, or each record of a joined stream for as long as its partners may come. */
+/** A window store on the heap. With duplicates retained, it buffers one side of a stream-stream join. */
 class HeapWindows extends TimedStore implements WindowStore<Bytes, byte[]> {
 
-    /** How many there are within the retention: more of them are forgotten sooner, and looked through more slowly. */
+    /** Segments per retention period. More segments free expired entries sooner but make fetches slower. */
     private static final int SEGMENTS = 4;
 
     private final long size;
     private final boolean duplicates;
     private int number;
 
-    /** @param duplicates whether a key may have several values at a time */
+    /** @param retainDuplicates whether a key may have several values with the same timestamp */
     HeapWindows(String name, long retention, long size, boolean duplicates, boolean cached, Changes.Format format) {
         super(name, new Timeline(retention, Math.max(1, retention / SEGMENTS), true), cached, format);
         this.size = size;

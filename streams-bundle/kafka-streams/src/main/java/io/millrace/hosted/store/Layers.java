@@ -23,22 +23,23 @@ import org.apache.kafka.streams.state.internals.PlainToHeadersWindowStoreAdapter
 import org.apache.kafka.streams.state.internals.WrappedStateStore;
 
 /**
- * The layers that Kafka Streams makes a store of: one that knows types, perhaps a cache, perhaps one that writes a changelog, and one that keeps bytes. All below the
- * first can be replaced by a single one of the heap.
+ * Inspects the wrappers of a Kafka Streams state store by reflection. From the outside in, they are a metered store with
+ * the serdes, an optional cache, an optional changelog writer, and a bytes store. A single heap store can replace all
+ * layers below the metered one.
  */
 public final class Layers {
 
-    /** The innermost layers that are no more than what the heap does as well. */
+    /** The bytes stores that a heap store can replace without a change in behaviour. */
     private static final Set<String> KNOWN = Set.of("RocksDBStore", "RocksDBTimestampedStore", "InMemoryKeyValueStore", "RocksDBWindowStore",
             "RocksDBTimestampedWindowStore", "InMemoryWindowStore", "RocksDBSessionStore", "InMemorySessionStore");
     private static final List<String> BETWEEN = List.of("Metered", "Caching", "ChangeLogging", "InMemoryTimestamped");
     private static final String PACKAGE = "org.apache.kafka.streams.state.internals.";
 
-    /** Of all layers, the outer ones' first. */
+    /** The instance fields of all layers by name. The outermost non-null value wins. */
     private final Map<String, Object> fields = new HashMap<>();
     private boolean cached;
     private boolean logged;
-    /** Whether there is a layer that does something of its own. */
+    /** Whether any layer has behaviour that the heap stores lack. */
     private boolean special;
     private String innermost = "";
 
@@ -51,7 +52,7 @@ public final class Layers {
         if (!KNOWN.contains(innermost)) {
             read(layer);
         } else {
-            // Such as the segments of a window store, which know how long they are kept.
+            // Inner layers hold further settings. For example, a window store's segments have the retention period.
             for (; layer instanceof WrappedStateStore<?, ?, ?> wrapping; layer = wrapping.wrapped()) {
                 readFields(layer);
             }
@@ -83,7 +84,7 @@ public final class Layers {
         }
     }
 
-    /** @return the same store on the heap; empty if it is of a kind that only Kafka Streams, or the user, has */
+    /** Returns an equivalent store on the heap, or empty for a custom or unsupported kind of store. */
     public static Optional<HeapLayer> onHeap(StateStore store) {
         Optional<HeapLayer> joined = joinedOnHeap(store);
         if (joined.isPresent()) {
@@ -100,7 +101,10 @@ public final class Layers {
         return found;
     }
 
-    /** The window of a joined stream: only the innermost layer is replaced, for those above it write headers to the changelog that are not read again. */
+    /**
+     * Replaces only the innermost layer of a stream-stream join's window store. The outer layers must stay because they
+     * write headers to the changelog, which are not restored.
+     */
     private static Optional<HeapLayer> joinedOnHeap(StateStore store) {
         StateStore layer = store;
         while (layer instanceof WrappedStateStore<?, ?, ?> wrapping) {
@@ -144,13 +148,13 @@ public final class Layers {
         return Optional.empty();
     }
 
-    /** @return the time before which a window store of Kafka Streams has nothing more; 0 if it does not know */
+    /** Returns the time before which a Kafka Streams window store has expired all entries, or 0 if unknown. */
     public static long oldest(StateStore windows) {
         Map<String, Object> known = new Layers(windows).fields;
         return known.get("observedStreamTime") instanceof Long now && known.get("retentionPeriod") instanceof Long retention ? Math.max(0, now - retention) : 0;
     }
 
-    /** @param typed the layer that processors know, on top of the other */
+    /** @param typed the metered store that processors use, which wraps {@code bytes} */
     public record HeapLayer(StateStore typed, HeapStore bytes) {}
 
     private long retention() {
@@ -171,7 +175,7 @@ public final class Layers {
                 Time.SYSTEM, fields.get("keySerde"), fields.get("valueSerde")), windows);
     }
 
-    /** Kafka Streams has its builders only call these constructors. */
+    /** Calls a package-private constructor, which Kafka Streams otherwise calls only from its store builders. */
     private static StateStore make(Class<?> type, Class<?>[] parameters, Object... arguments) {
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(parameters);

@@ -2,15 +2,15 @@ package io.millrace.hosted.store;
 
 import org.apache.kafka.common.utils.Bytes;
 
-/** A value of a key at a time. */
+/** An entry of a window or session store. */
 final class TimedCell extends Cell {
 
     final Bytes key;
-    /** By which it expires: of a window its start, of a session its end. */
+    /** The time that decides expiry: the start of a window or the end of a session. */
     final long time;
-    /** Tells it from others of that time: of a session its start, of a joined record its number. */
+    /** Distinguishes entries with the same time: the start of a session or the sequence number of a join record. */
     final long minor;
-    /** The next of the same key in the same segment. */
+    /** The next older entry with the same key in the same segment. */
     TimedCell older;
 
     TimedCell(Bytes key, long time, long minor) {

@@ -11,7 +11,7 @@ import org.apache.kafka.streams.query.Position;
 import org.apache.kafka.streams.state.internals.CacheFlushListener;
 import org.apache.kafka.streams.state.internals.CachedStateStore;
 
-/** What windows and sessions have in common. */
+/** The base class of the window and session stores. */
 abstract class TimedStore implements CachedStateStore<byte[], byte[]>, HeapStore {
 
     final Timeline timeline;
@@ -26,10 +26,10 @@ abstract class TimedStore implements CachedStateStore<byte[], byte[]>, HeapStore
         this.changes = new Changes(name, cached, format);
     }
 
-    /** The key of a cell in the changelog, and for those who are told of its changes. */
+    /** Returns the entry's serialized key, as the changelog and the flush listener expect it. */
     abstract Bytes binary(TimedCell cell);
 
-    /** Takes back a record of the changelog. */
+    /** Restores one changelog record. */
     abstract void restore(byte[] key, byte[] value);
 
     final void restore(Bytes key, long time, long minor, byte[] value) {
@@ -86,7 +86,7 @@ abstract class TimedStore implements CachedStateStore<byte[], byte[]>, HeapStore
 
     @Override
     public final void clearCache() {
-        // For standby tasks.
+        // Only needed when an active task becomes a standby task.
     }
 
     @Override

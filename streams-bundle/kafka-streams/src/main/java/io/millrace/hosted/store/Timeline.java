@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Cells by key and time, in segments of time that are forgotten as a whole. Within one, a key's cells are linked from the newest, where nearly all
- * updates are.
+ * Indexes entries by key and time, in time segments that expire as a whole. Within a segment, the entries of a key are
+ * linked from newest to oldest, because nearly all updates affect the newest.
  */
 final class Timeline {
 
@@ -27,9 +27,9 @@ final class Timeline {
     private long bytes;
 
     /**
-     * @param retention in ms, against the newest
-     * @param span      of a segment, in ms
-     * @param exact     whether nothing older is seen any more; else it is as long as its segment is there
+     * @param retention       the retention period in ms, measured from the observed stream time
+     * @param segmentInterval the time span of a segment in ms
+     * @param exactExpiry     whether expired entries are hidden immediately, rather than when their segment is dropped
      */
     Timeline(long retention, long span, boolean exact) {
         this.retention = retention;
@@ -37,7 +37,7 @@ final class Timeline {
         this.exact = exact;
     }
 
-    /** @return whether the time is not over yet */
+    /** Advances stream time, drops expired segments, and returns whether the given time is still retained. */
     boolean observe(long time) {
         if (time > now) {
             now = time;
@@ -71,7 +71,7 @@ final class Timeline {
         return last;
     }
 
-    /** Null if there is none. */
+    /** Returns the entry, or null if there is none. */
     TimedCell find(Bytes key, long time, long minor) {
         if (time < oldest()) {
             return null;
@@ -84,7 +84,7 @@ final class Timeline {
         return cell != null && cell.time == time && cell.minor == minor ? cell : null;
     }
 
-    /** The cell of that place, a new one if there is none. */
+    /** Returns the entry, and creates it if there is none. */
     TimedCell at(Bytes key, long time, long minor) {
         Map<Bytes, TimedCell> segment = segment(time);
         if (segment == null) {
@@ -136,14 +136,14 @@ final class Timeline {
         }
     }
 
-    /** Those of a key that have a value, from the oldest. Both times are included. */
+    /** Returns the live entries of a key in a time range, oldest first. Both bounds are inclusive. */
     List<TimedCell> of(Bytes key, long from, long to) {
         List<TimedCell> found = new ArrayList<>();
         long first = Math.max(from, oldest());
         if (to < first || segments.isEmpty()) {
             return found;
         }
-        // From the newest, as the cells are linked.
+        // Entries are linked from newest to oldest, so collect them in that order.
         for (Map<Bytes, TimedCell> segment : segments.subMap(Math.floorDiv(first, span), true, Math.floorDiv(to, span), true).descendingMap().values()) {
             for (TimedCell cell = segment.get(key); cell != null && cell.time >= first; cell = cell.older) {
                 if (cell.time <= to && cell.value != null) {
@@ -155,7 +155,7 @@ final class Timeline {
         return found;
     }
 
-    /** Those of all keys in a range, from the oldest. @param fromKey null if there is no least one; @param toKey null if there is no greatest one */
+    /** Returns the live entries in a key range and time range, oldest first. A null key leaves that end unbounded. */
     List<TimedCell> of(Bytes fromKey, Bytes toKey, long from, long to) {
         if (fromKey != null && fromKey.equals(toKey)) {
             return of(fromKey, from, to);
@@ -180,7 +180,7 @@ final class Timeline {
         return found;
     }
 
-    /** To be called before a cell gets another value. */
+    /** Updates the heap usage. Call it before the entry's value changes. */
     void count(TimedCell cell, byte[] value) {
         bytes += Cell.bytes(cell.key.get().length, value) - Cell.bytes(cell.key.get().length, cell.value);
     }

@@ -2,7 +2,7 @@ package io.millrace.hosted.store;
 
 import org.apache.kafka.streams.state.TimestampedBytesStore;
 
-/** A value with its time per key. */
+/** A key-value store on the heap whose values have timestamps. */
 final class TimestampedHeapTable extends HeapTable implements TimestampedBytesStore {
 
     TimestampedHeapTable(String name, boolean cached) {

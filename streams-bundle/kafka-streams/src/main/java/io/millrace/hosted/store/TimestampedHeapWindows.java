@@ -2,7 +2,7 @@ package io.millrace.hosted.store;
 
 import org.apache.kafka.streams.state.TimestampedBytesStore;
 
-/** A value with its time per key and window. */
+/** A window store on the heap whose values have timestamps. */
 final class TimestampedHeapWindows extends HeapWindows implements TimestampedBytesStore {
 
     TimestampedHeapWindows(String name, long retention, long size, boolean cached) {

@@ -1,5 +1,5 @@
 /**
- * State of Kafka Streams' processors on the heap: store, cache and changelog in one, as bytes behind Kafka Streams' own interfaces. Topics, keys and values
- * of the changelogs are Kafka Streams' own as well.
+ * State stores on the heap for Kafka Streams processors. Each class combines the bytes store, the record cache and the
+ * changelog writer behind Kafka Streams' interfaces. Changelog topics and their formats are those of Kafka Streams.
  */
 package io.millrace.hosted.store;

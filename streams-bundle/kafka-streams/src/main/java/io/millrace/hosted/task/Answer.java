@@ -21,10 +21,10 @@ import org.apache.kafka.streams.state.VersionedKeyValueStore;
 import org.apache.kafka.streams.state.VersionedRecord;
 import org.apache.kafka.streams.state.WindowStore;
 
-/** What a store has for a key, as JSON: the value, or one for each window or session. */
+/** The JSON result of a store query: the key's value, or one value per window or session. */
 public final class Answer {
 
-    /** With a cache of its own: the common one would keep classes of the plugin. */
+    /** Uses its own type cache, because the shared one would keep the plugin's classes from being unloaded. */
     private final ObjectMapper mapper = new ObjectMapper().setTypeFactory(TypeFactory.defaultInstance().withCache(new LRUMap<>(16, 64)));
     private final ObjectNode node;
 
@@ -33,7 +33,7 @@ public final class Answer {
         node.set("key", json(key));
     }
 
-    /** What one task's store has. */
+    /** Queries the store of one task. */
     @SuppressWarnings("unchecked")
     static Optional<String> of(StateStore store, String text) {
         Object key = TextKey.of(store, text);
@@ -77,7 +77,7 @@ public final class Answer {
         }
     }
 
-    /** Empty if there is nothing for the key. */
+    /** Returns the JSON, or empty if the store has no entry for the key. */
     public Optional<String> text() {
         return node.path("value").isNull() || node.path("windows").isEmpty() && node.path("sessions").isEmpty() && !node.has("value") ? Optional.empty()
                 : Optional.of(node.toString());
@@ -94,7 +94,7 @@ public final class Answer {
         try {
             return mapper.valueToTree(bare);
         } catch (IllegalArgumentException e) {
-            // Not made for JSON.
+            // Jackson cannot serialize this type.
             return mapper.getNodeFactory().textNode(String.valueOf(bare));
         }
     }

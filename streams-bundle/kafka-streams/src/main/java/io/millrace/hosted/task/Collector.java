@@ -25,7 +25,7 @@ import org.apache.kafka.streams.processor.internals.InternalProcessorContext;
 import org.apache.kafka.streams.processor.internals.ProcessorRecordContext;
 import org.apache.kafka.streams.processor.internals.RecordCollector;
 
-/** Takes what sinks send, and what handlers of errors put aside, into the task's transaction. */
+/** Writes the output of sink nodes, and dead letter queue records, to the task's transaction. */
 final class Collector implements RecordCollector {
 
     private final TaskId task;
@@ -35,7 +35,7 @@ final class Collector implements RecordCollector {
     private final Sensor dropped;
     private final Schedule schedule;
 
-    /** @param partitions of a topic; 0 if it does not exist */
+    /** @param partitions returns a topic's partition count, or 0 if the topic does not exist */
     Collector(TaskId task, Output output, ToIntFunction<String> partitions, ProductionExceptionHandler handler, Sensor dropped, Schedule schedule) {
         this.task = task;
         this.output = output;
@@ -54,7 +54,7 @@ final class Collector implements RecordCollector {
         }
         int count = partitions.applyAsInt(topic);
         if (count == 0) {
-            throw new StreamsException("processor " + node + " writes to the topic " + topic + " with a partitioner of its own, and there is no such topic; create it");
+            throw new StreamsException("processor " + node + " writes to the topic " + topic + " with a custom partitioner, but the topic does not exist; create it");
         }
         Optional<Set<Integer>> chosen = partitioner.partitions(topic, key, value, count);
         if (chosen.isEmpty()) {
@@ -91,9 +91,9 @@ final class Collector implements RecordCollector {
 
     private static StreamsException misfit(String node, String topic, SerializationExceptionOrigin origin, Object refused, Serializer<?> serializer,
             ClassCastException e) {
-        return new StreamsException("processor " + node + " writes a " + origin.name().toLowerCase(Locale.ROOT) + " of the type "
+        return new StreamsException("processor " + node + " writes a " + origin.name().toLowerCase(Locale.ROOT) + " of type "
                 + (refused == null ? null : refused.getClass().getName()) + " to the topic " + topic + ", which " + serializer.getClass().getName()
-                + " cannot write; give Produced, or the job's config, the serde for it", e);
+                + " cannot serialize; set a matching serde in Produced or in the job's config", e);
     }
 
     private void handle(ProducerRecord<?, ?> record, Exception failure, SerializationExceptionOrigin origin, String node,
@@ -106,7 +106,7 @@ final class Collector implements RecordCollector {
         dropped.record();
     }
 
-    /** Asks whether to go on after a failure that belongs to no record. */
+    /** Passes a punctuator's failure to the exception handler, and returns whether processing should resume. */
     boolean passesOver(ProcessingExceptionHandler failures, Exception failure, String node, InternalProcessorContext<?, ?> context) {
         ProcessingExceptionHandler.Response response = failures.handleError(about(node, context), null, failure);
         aside(response.deadLetterQueueRecords());
@@ -139,22 +139,22 @@ final class Collector implements RecordCollector {
 
     @Override
     public void initialize() {
-        // The transaction is the worker's.
+        // The worker manages the transaction.
     }
 
     @Override
     public void flush() {
-        // Likewise.
+        // The worker manages the transaction.
     }
 
     @Override
     public void closeClean() {
-        // Likewise.
+        // The worker manages the transaction.
     }
 
     @Override
     public void closeDirty() {
-        // Likewise.
+        // The worker manages the transaction.
     }
 
     @Override

@@ -11,24 +11,24 @@ import org.apache.kafka.streams.processor.internals.StateDirectory;
 import org.apache.kafka.streams.processor.internals.metrics.StreamsMetricsImpl;
 import org.apache.kafka.common.TopicPartition;
 
-/** The tables that each task sees whole, kept by Kafka Streams' own thread for them. */
+/** The global stores of a topology, kept up to date by Kafka Streams' own GlobalStreamThread. */
 final class GlobalTables implements AutoCloseable {
 
-    /** Nobody asks how far it is. */
+    /** Restore progress is not reported. */
     private static final StateRestoreListener SILENT = new StateRestoreListener() {
         @Override
         public void onRestoreStart(TopicPartition partition, String store, long start, long end) {
-            // See above.
+            // Not reported.
         }
 
         @Override
         public void onBatchRestored(TopicPartition partition, String store, long end, long restored) {
-            // See above.
+            // Not reported.
         }
 
         @Override
         public void onRestoreEnd(TopicPartition partition, String store, long restored) {
-            // See above.
+            // Not reported.
         }
     };
 
@@ -42,10 +42,10 @@ final class GlobalTables implements AutoCloseable {
         this.failure = failure;
     }
 
-    /** Blocks until the tables hold what their topics do. */
+    /** Starts the thread, and blocks until the global stores have caught up with their topics. */
     static GlobalTables read(String job, ProcessorTopology topology, StreamsConfig config, StreamsMetricsImpl metrics) {
         StateDirectory directory = new StateDirectory(config, Time.SYSTEM, topology.hasPersistentGlobalStore(), false);
-        // Locks the folder, too.
+        // Also locks the state directory.
         directory.initializeProcessId();
         AtomicReference<Throwable> failure = new AtomicReference<>();
         GlobalStreamThread thread = new GlobalStreamThread(topology, config, new DefaultKafkaClientSupplier().getGlobalConsumer(config.getGlobalConsumerConfigs(job)),

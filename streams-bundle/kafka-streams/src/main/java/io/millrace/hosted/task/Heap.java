@@ -3,7 +3,10 @@ package io.millrace.hosted.task;
 import io.millrace.hosted.store.HeapRoom;
 import io.millrace.streams.flow.AnotherLifeException;
 
-/** A job's part of the heap that is there for state. When it does not suffice, the job goes on with Kafka Streams' own stores, on disk. Thread-safe. */
+/**
+ * One job's use of the shared heap budget. When the budget is exhausted, the job restarts with Kafka Streams' own stores
+ * on disk. Thread-safe.
+ */
 final class Heap {
 
     private final HeapRoom room;
@@ -13,7 +16,11 @@ final class Heap {
         this.room = room;
     }
 
-    /** @param onDisk bytes that the state had there; what was too large for the heap once is not read into it first, to find out again */
+    /**
+     * Starts the job on disk if its previous state was large, to avoid restoring it into a heap that it will not fit.
+     *
+     * @param bytesOnDisk the size of the previous state on disk
+     */
     void expect(long onDisk) {
         full |= onDisk > room.most() / 2;
     }
@@ -22,11 +29,11 @@ final class Heap {
         return !full;
     }
 
-    /** @throws AnotherLifeException if there is no more */
+    /** @throws AnotherLifeException if the budget is exhausted */
     void take(long bytes) {
         if (!room.take(bytes) && bytes > 0) {
             full = true;
-            throw new AnotherLifeException("its state does not fit into the " + (room.most() >> 20) + " MB of memory that stream jobs have for it, and goes to disk");
+            throw new AnotherLifeException("its state exceeds the " + (room.most() >> 20) + " MB of heap available to stream jobs and moves to disk");
         }
     }
 

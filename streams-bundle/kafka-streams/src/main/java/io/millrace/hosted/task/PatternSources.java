@@ -19,16 +19,17 @@ import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder.TopicsInfo;
 import org.apache.kafka.streams.processor.internals.Nodes;
 
-/** Sources of a topology that read all topics of a pattern. Kafka Streams learns which these are from its consumers, while it runs. */
+/** Resolves a topology's pattern subscriptions. Kafka Streams itself resolves them at run time in its consumers. */
 public final class PatternSources {
 
     private PatternSources() {}
 
     /**
-     * Tells a topology which topics there are.
+     * Subscribes the topology's pattern sources to the given topics. A pattern without a match gets its own text as a
+     * placeholder topic, so that the stores and processors downstream remain part of the topology.
      *
-     * @param topics all that match {@link #pattern}
-     * @return the topology, in which the name of a pattern that none matches stands for its topics: stores and steps behind it are part of it nevertheless
+     * @param topics all topics that match {@link #pattern}
+     * @return the same topology
      * @throws org.apache.kafka.streams.errors.TopologyException if a topic matches two patterns
      */
     public static InternalTopologyBuilder match(InternalTopologyBuilder topology, Set<String> topics) {
@@ -42,23 +43,24 @@ public final class PatternSources {
         return topology;
     }
 
-    /** Which topics match; empty if no source has a pattern. Those are left out that hold the job's own state and repartitioned records. */
+    /** Returns a filter for matching topics, or empty if no source has a pattern. The job's internal topics never match. */
     public static Optional<Predicate<String>> pattern(InternalTopologyBuilder topology, String job) {
         Collection<Pattern> patterns = List.copyOf(patterns(topology).values());
         if (patterns.isEmpty()) {
             return Optional.empty();
         }
-        // A consumer knows nothing of a pattern's flags, so that both have to match.
+        // A consumer's subscription ignores the pattern's flags, so a topic must match both forms.
         Pattern subscription = Nodes.subscription(topology);
         return Optional.of(topic -> subscription.matcher(topic).matches() && patterns.stream().anyMatch(pattern -> pattern.matcher(topic).matches())
                 && !(topic.startsWith(job + "-") && (topic.endsWith("-changelog") || topic.endsWith("-repartition"))));
     }
 
     /**
-     * What has to match a pattern before the topology can run. Other sources are read meanwhile, unless somebody has to know how many partitions the topics have.
+     * Describes the patterns that need a matching topic before the topology can run. An unmatched pattern blocks the job
+     * only if no other source has a topic, or if a repartition topic takes its partition count from that pattern.
      *
-     * @param topology   with the topics that there are
-     * @param partitions of a topic; empty if there is none of that name
+     * @param topology   the topology, subscribed to the existing topics
+     * @param partitions returns a topic's partition count, or empty if the topic does not exist
      */
     public static Optional<String> lacks(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
         Collection<TopicsInfo> parts = topology.subtopologyToTopicsInfo().values();
@@ -79,7 +81,7 @@ public final class PatternSources {
         return idle.isEmpty() || isAnyRead && !isNeeded ? Optional.empty() : Optional.of("waits for a topic that matches " + String.join(" or ", idle));
     }
 
-    /** Patterns whose topics are begun neither at their first record nor at their last. */
+    /** Returns the patterns whose offset reset strategy is neither earliest nor latest. */
     public static List<String> withOtherBeginnings(InternalTopologyBuilder topology) {
         List<String> found = new ArrayList<>();
         PatternSources.<Set<Pattern>>secret(topology, "noneResetPatterns").forEach(pattern -> found.add(pattern.pattern()));
@@ -87,7 +89,7 @@ public final class PatternSources {
         return found;
     }
 
-    /** By the names of their sources. */
+    /** Returns the patterns by source node name. */
     private static Map<String, Pattern> patterns(InternalTopologyBuilder topology) {
         return secret(topology, "nodeToSourcePatterns");
     }
@@ -99,7 +101,7 @@ public final class PatternSources {
             field.setAccessible(true);
             return (T) field.get(topology);
         } catch (ReflectiveOperationException changed) {
-            throw new IllegalStateException("this version of Kafka Streams keeps its sources in another way", changed);
+            throw new IllegalStateException("unsupported version of Kafka Streams: cannot read InternalTopologyBuilder." + name, changed);
         }
     }
 }

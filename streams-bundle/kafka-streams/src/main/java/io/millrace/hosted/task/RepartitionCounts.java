@@ -16,15 +16,18 @@ import org.apache.kafka.streams.processor.internals.InternalTopicConfig;
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder.TopicsInfo;
 import org.apache.kafka.streams.processor.internals.assignment.CopartitionedTopicsEnforcer;
 
-/** How many partitions repartition topics get: as many as the widest input of the parts that write them, unless they ask for a number or are joined. */
+/**
+ * Computes the partition counts of repartition topics. A topic gets the highest partition count among the inputs of the
+ * sub-topologies that write it, unless it has an explicit count or must be co-partitioned for a join.
+ */
 final class RepartitionCounts {
 
     private RepartitionCounts() {}
 
     /**
-     * @param together groups of topics that have to have the same number of partitions
-     * @return all repartition topics by name, with their numbers set
-     * @throws IllegalArgumentException if that cannot be
+     * @param copartitionGroups groups of topics that must have the same partition count
+     * @return all repartition topics by name, with their partition counts set
+     * @throws IllegalArgumentException if a count cannot be determined
      */
     static Map<String, InternalTopicConfig> settle(List<TopicsInfo> parts, Collection<Set<String>> together, ToIntFunction<String> partitions) {
         Map<String, InternalTopicConfig> repartition = new TreeMap<>();
@@ -32,7 +35,7 @@ final class RepartitionCounts {
         boolean found = true;
         while (found) {
             found = false;
-            // In Kafka Streams' order, which decides where topics feed each other.
+            // Iterate in the same order as Kafka Streams, because the order matters when topics feed each other.
             for (TopicsInfo part : parts) {
                 for (String name : part.repartitionSourceTopics.keySet()) {
                     InternalTopicConfig topic = repartition.get(name);
@@ -46,7 +49,7 @@ final class RepartitionCounts {
         }
         for (InternalTopicConfig topic : repartition.values()) {
             if (topic.numberOfPartitions().isEmpty()) {
-                throw new IllegalArgumentException("repartition topic " + topic.name() + " gets its records from itself; give it a number of partitions");
+                throw new IllegalArgumentException("repartition topic " + topic.name() + " is fed only by itself, so its partition count is unknown; set the number of partitions explicitly");
             }
         }
         Cluster counts = cluster(parts, repartition, partitions);
@@ -54,7 +57,7 @@ final class RepartitionCounts {
         return repartition;
     }
 
-    /** Of the inputs whose number is known: topics may feed each other. Empty if there is none. */
+    /** Returns the highest known partition count among the topic's inputs, or empty if none is known yet. */
     private static Optional<Integer> count(String topic, List<TopicsInfo> parts, Map<String, InternalTopicConfig> repartition, ToIntFunction<String> partitions) {
         int widest = 0;
         for (TopicsInfo writer : parts) {

@@ -11,7 +11,7 @@ import org.apache.kafka.streams.processor.internals.ProcessorNodePunctuator;
 import org.apache.kafka.streams.processor.internals.PunctuationQueue;
 import org.apache.kafka.streams.processor.internals.PunctuationSchedule;
 
-/** A task's time, by its records and by the clock, and what its processors want to do at certain times. */
+/** Tracks a task's stream time and wall-clock time, and schedules its punctuators. */
 final class Schedule {
 
     private final PunctuationQueue byRecords = new PunctuationQueue();
@@ -19,10 +19,10 @@ final class Schedule {
     private boolean hasByRecords;
     private long shortest = Long.MAX_VALUE;
     private long streamTime = -1;
-    /** As told last, in ms since 1970. */
+    /** The wall-clock time as last set, in epoch milliseconds. */
     private long now;
 
-    /** The highest timestamp of a record so far; -1 before the first. */
+    /** Returns the highest record timestamp so far, or -1 before the first record. */
     long streamTime() {
         return streamTime;
     }
@@ -47,18 +47,18 @@ final class Schedule {
 
     Cancellable add(ProcessorNode<?, ?, ?, ?> node, Instant start, Duration interval, PunctuationType type, Punctuator callback) {
         if (start.isBefore(Instant.EPOCH)) {
-            throw new IllegalArgumentException("a schedule begins at " + start + "; it should begin after 1970");
+            throw new IllegalArgumentException("punctuation start time " + start + " is invalid; it must not be before 1970");
         }
         return add(node, start.toEpochMilli(), interval, type, callback, true);
     }
 
     private Cancellable add(ProcessorNode<?, ?, ?, ?> node, long start, Duration interval, PunctuationType type, Punctuator callback, boolean anchored) {
         if (node == null) {
-            throw new IllegalStateException("a processor schedules something outside of its methods");
+            throw new IllegalStateException("a processor called schedule() outside of init(), process() or a punctuator");
         }
         long millis = interval.toMillis();
         if (millis < 1) {
-            throw new IllegalArgumentException("processor " + node.name() + " schedules something every " + interval + "; a millisecond is the least");
+            throw new IllegalArgumentException("processor " + node.name() + " schedules a punctuator every " + interval + "; the interval must be at least 1 ms");
         }
         PunctuationSchedule one = Nodes.schedule(node, start, millis, callback);
         long time = type == PunctuationType.WALL_CLOCK_TIME ? now : streamTime;
@@ -71,19 +71,19 @@ final class Schedule {
         return byRecords.schedule(first);
     }
 
-    /** To be called after each record. */
+    /** Runs the stream-time punctuators that are due. Call it after each record. */
     void runByRecords(ProcessorNodePunctuator punctuator) {
         if (hasByRecords && streamTime >= 0) {
             Nodes.punctuate(byRecords, streamTime, PunctuationType.STREAM_TIME, punctuator);
         }
     }
 
-    /** @return whether something was due */
+    /** Runs the wall-clock punctuators that are due, and returns whether there were any. */
     boolean runByClock(ProcessorNodePunctuator punctuator) {
         return shortest != Long.MAX_VALUE && Nodes.punctuate(byClock, now, PunctuationType.WALL_CLOCK_TIME, punctuator);
     }
 
-    /** How long to wait at most before the clock is to be looked at again, in ms. */
+    /** Returns the shortest wall-clock punctuation interval in ms, or Long.MAX_VALUE if there is none. */
     long patience() {
         return shortest;
     }

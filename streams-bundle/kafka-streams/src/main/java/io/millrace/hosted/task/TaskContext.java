@@ -28,7 +28,7 @@ import org.apache.kafka.streams.query.Position;
 import org.apache.kafka.streams.state.internals.ThreadCache;
 import org.apache.kafka.streams.state.internals.ThreadCache.DirtyEntryFlushListener;
 
-/** What processors and stores see of the task that they are part of. */
+/** The processor context that a task gives to its processors and stores. */
 final class TaskContext extends AbstractProcessorContext<Object, Object> implements RecordCollector.Supplier {
 
     private final TaskStores stores;
@@ -57,14 +57,14 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
     @SuppressWarnings("unchecked")
     public <S extends StateStore> S getStateStore(String name) {
         if (currentNode == null) {
-            throw new StreamsException("a processor asks for the store " + name + " outside of its methods; ask in init(), and do not share a processor");
+            throw new StreamsException("a processor accessed store " + name + " outside of its own methods; call getStateStore() in init(), and do not share processor instances");
         }
         StateStore global = stores.globalStore(name);
         if (global != null) {
             return (S) Nodes.readable(global);
         }
         if (!currentNode.stateStores.contains(name)) {
-            throw new StreamsException("processor " + currentNode.name() + " asks for the store " + name + ", which is not connected to it; name the store where the "
+            throw new StreamsException("processor " + currentNode.name() + " accessed store " + name + ", which is not connected to it; name the store when the "
                     + "processor is added, or return it from stores() of its supplier");
         }
         return (S) Nodes.writable(stores.store(name));
@@ -100,7 +100,7 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
     public <K, V> void forward(Record<K, V> record, String child) {
         ProcessorNode<?, ?, ?, ?> from = currentNode;
         if (from == null) {
-            throw new StreamsException("a processor forwards a record outside of its methods; its supplier should return a new processor each time");
+            throw new StreamsException("a processor forwarded a record outside of its own methods; its supplier must return a new instance on each call");
         }
         ProcessorRecordContext before = recordContext;
         try {
@@ -116,7 +116,7 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
             } else {
                 ProcessorNode<?, ?, ?, ?> one = Nodes.child(from, child);
                 if (one == null) {
-                    throw new StreamsException("processor " + from.name() + " forwards a record to " + child + ", which does not follow it");
+                    throw new StreamsException("processor " + from.name() + " forwarded a record to " + child + ", which is not one of its child nodes");
                 }
                 process(one, record);
             }
@@ -173,11 +173,11 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
 
     @Override
     public void transitionToActive(StreamTask task, RecordCollector recordCollector, ThreadCache newCache) {
-        throw new UnsupportedOperationException("a task is active from its start");
+        throw new UnsupportedOperationException("tasks are always active");
     }
 
     @Override
     public void transitionToStandby(ThreadCache newCache) {
-        throw new UnsupportedOperationException("there are no standby tasks");
+        throw new UnsupportedOperationException("standby tasks are not supported");
     }
 }

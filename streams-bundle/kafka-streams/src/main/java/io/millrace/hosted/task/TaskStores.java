@@ -33,10 +33,10 @@ import org.apache.kafka.streams.state.internals.CachedStateStore;
 import org.apache.kafka.streams.state.internals.RecordConverter;
 import org.apache.kafka.streams.state.internals.TimeOrderedKeyValueBuffer;
 
-/** The stores of a task, and how they get back what their changelogs hold. */
+/** The state manager of a task. It opens the task's stores and restores them from their changelogs. */
 final class TaskStores implements StateManager {
 
-    /** Records that a store gets at once when it is restored. */
+    /** The number of changelog records in one restore batch. */
     private static final int BATCH = 1_000;
 
     private record Restorer(RecordBatchingStateRestoreCallback callback, RecordConverter converter, List<ConsumerRecord<byte[], byte[]>> batch) {
@@ -62,8 +62,8 @@ final class TaskStores implements StateManager {
     private final Map<String, Restorer> restorers = new HashMap<>();
 
     /**
-     * @param folder for stores that keep files, made when one asks for it
-     * @param heap   for stores that need none
+     * @param directory the directory for persistent stores, created on first use
+     * @param heap      the job's use of the heap budget, for stores on the heap
      */
     TaskStores(int partition, File folder, Heap heap, ProcessorTopology topology, Output output) {
         this.partition = partition;
@@ -74,7 +74,11 @@ final class TaskStores implements StateManager {
         topology.globalStateStores().forEach(store -> global.put(store.name(), store));
     }
 
-    /** Has every store register itself. @param caches whether they have room */
+    /**
+     * Initializes all stores, on the heap where possible. Each store registers itself.
+     *
+     * @param cachingEnabled whether the record cache size is above 0
+     */
     void open(TaskContext context, boolean caches) {
         for (StateStore store : topology.stateStores()) {
             if (!global.containsKey(store.name())) {
@@ -91,7 +95,7 @@ final class TaskStores implements StateManager {
         }
     }
 
-    /** The topics that hold the state of these stores. */
+    /** Returns the changelog topics of the stores. */
     Set<String> changelogs() {
         return new TreeSet<>(restorers.keySet());
     }
@@ -116,7 +120,7 @@ final class TaskStores implements StateManager {
         output.send(changelogFor(store), partition, key, value, timestamp, headers);
     }
 
-    /** Has caches hand on what they hold back, from the first store to the last: one may get something of those before it. */
+    /** Flushes the caches in topological order, because flushing one store may update a later one. */
     void flush() {
         for (StateStore store : stores.values()) {
             if (store instanceof TimeOrderedKeyValueBuffer<?, ?, ?>) {
@@ -149,7 +153,7 @@ final class TaskStores implements StateManager {
     @Override
     public File baseDir() {
         if (!folder.isDirectory() && !folder.mkdirs() && !folder.isDirectory()) {
-            throw new IllegalStateException("cannot make the folder " + folder + " for a job's state");
+            throw new IllegalStateException("cannot create the state directory " + folder);
         }
         return folder;
     }
@@ -157,7 +161,7 @@ final class TaskStores implements StateManager {
     @Override
     public void registerStore(StateStore store, StateRestoreCallback callback, CommitCallback checkpoint) {
         if (stores.putIfAbsent(store.name(), store) != null) {
-            throw new IllegalArgumentException("there are two stores named " + store.name());
+            throw new IllegalArgumentException("store " + store.name() + " is already registered");
         }
         String changelog = changelogFor(store.name());
         if (changelog != null) {
@@ -187,12 +191,12 @@ final class TaskStores implements StateManager {
 
     @Override
     public void commit() {
-        // What is committed is in the changelogs.
+        // The changelogs hold the committed state.
     }
 
     @Override
     public void updateChangelogOffsets(Map<TopicPartition, Long> writtenOffsets) {
-        // Nobody asks for them.
+        // Changelog offsets are not tracked, because stores are always restored from the beginning.
     }
 
     @Override

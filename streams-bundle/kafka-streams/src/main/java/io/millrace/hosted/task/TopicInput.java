@@ -25,12 +25,12 @@ import org.apache.kafka.streams.processor.internals.TopicPartitionMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A partition of a topic that a source of Kafka Streams reads. */
+/** An input partition of a Kafka Streams source node. */
 final class TopicInput extends InputPartition {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicInput.class);
 
-    /** They take the record's own time, if it has one. */
+    /** The extractors that return the record's own timestamp if it is valid. */
     private static final Set<Class<? extends TimestampExtractor>> PLAIN = Set.of(FailOnInvalidTimestamp.class, LogAndSkipOnInvalidTimestamp.class,
             UsePartitionTimeOnInvalidTimestamp.class);
 
@@ -78,7 +78,7 @@ final class TopicInput extends InputPartition {
             key = Nodes.key(source, topic(), headers, rawKey);
             value = Nodes.value(source, topic(), headers, rawValue);
         } catch (Exception e) {
-            // Ends here, unless the handler passes over the record.
+            // Throws unless the exception handler skips the record.
             RecordDeserializer.handleDeserializationFailure(config.deserializationExceptionHandler, task.context(), e, consumed(record, rawKey, rawValue), LOG, dropped,
                     source.name());
             return -1;
@@ -110,9 +110,9 @@ final class TopicInput extends InputPartition {
         String where = "record " + topic() + "-" + partition() + "@" + offset;
         if (unreadable) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            return new RecordException(where + " cannot be read: " + Failure.line(cause) + "; all before it is done. To pass over it, set "
-                    + StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG + " in the job's config, or delete the job, move the offset of its group to "
-                    + (offset + 1) + " and make it again", e);
+            return new RecordException(where + " cannot be deserialized: " + Failure.line(cause) + "; all earlier records are processed. To skip it, set "
+                    + StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG + " in the job's config, or delete the job, reset its consumer group's offset to "
+                    + (offset + 1) + " and create the job again", e);
         }
         return e instanceof FailedProcessingException failed && failed.getCause() != null
                 ? new RecordException(where + ", processor " + failed.failedProcessorNodeName() + ": " + Failure.line(failed.getCause()), failed.getCause())

@@ -28,22 +28,26 @@ import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder.Topi
 import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 import org.apache.kafka.streams.processor.internals.Nodes;
 
-/** A topology of Kafka Streams, to be run by the platform's engine. */
+/** Adapts a Kafka Streams topology to Millrace's engine. */
 public final class TopologyFlow implements Flow {
 
-    /** What the program that has the topology does for it. */
+    /** The services that the flow needs from the program that defines the topology. */
     public interface Source {
 
-        /** Removes what earlier lives left with the broker and in the state's folder. @return how many bytes the tasks had in the folder */
+        /**
+         * Cleans up after earlier attempts, on the broker and in the state directory.
+         *
+         * @return the size in bytes of the task state that was in the directory
+         */
         long clear();
 
-        /** To be open while code of the program runs. */
+        /** Returns the scope that must be open while the program's code runs. */
         PluginScope scope();
 
-        /** A new one for each life, since processors and stores are made from it; ready to be built. */
+        /** Returns a new builder, ready to build. Each attempt needs its own, because it creates processors and stores. */
         InternalTopologyBuilder builder();
 
-        /** @param topology with the topics that there are */
+        /** @param topology the topology, subscribed to the existing topics */
         Optional<String> lacks(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions);
     }
 
@@ -53,15 +57,15 @@ public final class TopologyFlow implements Flow {
     private final Heap heap;
     private final Source source;
     private final Optional<Predicate<String>> pattern;
-    /** Those that match the pattern. */
+    /** The topics that match the pattern. */
     private final Set<String> matching;
     private final List<Integer> groups = new ArrayList<>();
     private final List<Part> parts = new ArrayList<>();
 
     /**
-     * @param builder of a topology that nothing is made of
-     * @param kept    the internal topics, by name, and what is in them
-     * @param room    for the state of all jobs
+     * @param builder        a builder that is only inspected and never used to create tasks
+     * @param internalTopics a description of each internal topic, by name
+     * @param budget         the heap budget for the state of all jobs
      */
     public TopologyFlow(StreamsConfig config, InternalTopologyBuilder builder, Map<String, String> kept, HeapRoom room, Source source) {
         this(config, builder, Map.copyOf(kept), new Heap(room), source, PatternSources.pattern(builder, config.getString(StreamsConfig.APPLICATION_ID_CONFIG)), Set.of());
@@ -100,7 +104,7 @@ public final class TopologyFlow implements Flow {
         }
         try (var _ = source.scope()) {
             InternalTopologyBuilder matched = PatternSources.match(source.builder(), topics);
-            // Only then does it know its changelogs.
+            // The builder knows its changelog topics only after this call.
             matched.buildTopology();
             return new TopologyFlow(config, matched, kept, heap, source, pattern, Set.copyOf(topics));
         }
@@ -124,7 +128,7 @@ public final class TopologyFlow implements Flow {
     @Override
     public Layout layout(ToIntFunction<String> partitions) {
         List<TopicsInfo> topics = List.copyOf(builder.subtopologyToTopicsInfo().values());
-        // A pattern that no topic matches is joined with nothing.
+        // The placeholder of an unmatched pattern takes no part in co-partitioning.
         List<Set<String>> together = builder.copartitionGroups().stream().map(group -> group.stream()
                 .filter(topic -> kept.containsKey(topic) || partitions.applyAsInt(topic) > 0).collect(Collectors.toSet())).toList();
         Map<String, InternalTopicConfig> repartition = RepartitionCounts.settle(topics, together, partitions);

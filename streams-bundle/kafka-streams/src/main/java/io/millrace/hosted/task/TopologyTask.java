@@ -35,10 +35,14 @@ import org.apache.kafka.streams.processor.internals.metrics.TaskMetrics;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.internals.ThreadCache;
 
-/** A sub-topology of Kafka Streams over one partition of each of its inputs: Kafka's processors, with a context of the platform's. */
+/** A stream task that runs the processors of a Kafka Streams sub-topology with Millrace's processor context. */
 final class TopologyTask implements Task, ProcessorNodePunctuator {
 
-    /** What all tasks of a job's life have in common. @param cacheBytes what the caches of Kafka's own stores may take in a task */
+    /**
+     * The resources that all tasks of one attempt share.
+     *
+     * @param cacheBytes the record cache size per task, for Kafka Streams' own stores
+     */
     record Common(StreamsConfig config, StreamsMetricsImpl metrics, File state, Heap heap, long cacheBytes) {}
 
     private final int partition;
@@ -98,7 +102,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
         told(() -> stores.open(context, caches));
     }
 
-    /** What Kafka's classes throw says the mend in its cause only. */
+    /** Wraps a failure so that its message includes the cause, which is where Kafka's exceptions describe the fix. */
     private static void told(Runnable start) {
         try {
             start.run();
@@ -164,7 +168,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
         context.setRecordContext(null);
     }
 
-    /** Always takes the record with the smallest timestamp, as long as every input has one or is known to have none now. */
+    /** Processes records in timestamp order. Stops when an input has no buffered record but is not caught up. */
     @Override
     public int process(int max) {
         int done = 0;
@@ -223,7 +227,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     }
 
     private static String due(ProcessorNode<?, ?, ?, ?> node, long timestamp, Throwable e) {
-        return "processor " + node.name() + ", at its scheduled time " + timestamp + ": " + Failure.line(e);
+        return "processor " + node.name() + ", punctuator at time " + timestamp + ": " + Failure.line(e);
     }
 
     @Override
@@ -247,7 +251,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
         stores.flush();
     }
 
-    /** Notes whether all that the inputs held at the start is behind that commit. */
+    /** Also checks whether this commit covers all input that existed when the task started. */
     @Override
     public void committed() {
         context.committed();
@@ -264,7 +268,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
         return processed;
     }
 
-    /** Kafka Streams counts them among those that are dropped. */
+    /** Always 0, because Kafka Streams counts late records as dropped. */
     @Override
     public long late() {
         return 0;

@@ -17,7 +17,7 @@ import org.apache.kafka.streams.processor.internals.InternalTopologyBuilder;
 import org.apache.kafka.streams.processor.internals.ProcessorTopology;
 import org.apache.kafka.streams.processor.internals.metrics.StreamsMetricsImpl;
 
-/** One life of a topology. */
+/** Creates the tasks for one attempt of a topology, and owns its metrics and global stores. */
 final class TopologyTasks implements Tasks {
 
     private final List<Integer> groups;
@@ -25,10 +25,13 @@ final class TopologyTasks implements Tasks {
     private final InternalTopologyBuilder builder;
     private final Metrics metrics;
     private final TopologyTask.Common common;
-    /** Null if there are none. */
+    /** Null if the topology has no global stores. */
     private final GlobalTables globals;
 
-    /** @param builder ready to be built; @param groups Kafka Streams' numbers of the parts */
+    /**
+     * @param builder      a builder that is ready to build
+     * @param nodeGroupIds the Kafka Streams id of each sub-topology
+     */
     TopologyTasks(StreamsConfig config, InternalTopologyBuilder builder, TopologyFlow.Source source, List<Integer> groups, int tasks, Heap heap) {
         this.groups = groups;
         this.source = source;

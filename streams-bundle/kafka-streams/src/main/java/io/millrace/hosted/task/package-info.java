@@ -1,2 +1,2 @@
-/** Kafka Streams' own processors as tasks of the platform's engine. No threads or sockets here, but for global tables. */
+/** Runs Kafka Streams processors as tasks of Millrace's engine. Only global tables use a thread or a socket. */
 package io.millrace.hosted.task;

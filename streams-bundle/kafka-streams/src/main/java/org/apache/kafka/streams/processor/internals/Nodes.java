@@ -8,7 +8,7 @@ import org.apache.kafka.streams.processor.Punctuator;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.state.internals.RecordConverter;
 
-/** Opens what only this package may call, and does nothing else. */
+/** Exposes package-private members of Kafka Streams to Millrace's engine. It contains no logic of its own. */
 public final class Nodes {
 
     private Nodes() {}
@@ -21,37 +21,37 @@ public final class Nodes {
         return source.deserializeValue(topic, headers, value);
     }
 
-    /** Null if it has none of that name. */
+    /** Returns the child node of that name, or null if there is none. */
     public static ProcessorNode<?, ?, ?, ?> child(ProcessorNode<?, ?, ?, ?> node, String name) {
         return node.child(name);
     }
 
-    /** As processors get a store of their task. */
+    /** Wraps a task's store the way Kafka Streams does before it hands the store to a processor. */
     public static StateStore writable(StateStore store) {
         return AbstractReadWriteDecorator.wrapWithReadWriteStore(store);
     }
 
-    /** As processors get a global store. */
+    /** Wraps a global store in the read-only view that processors get. */
     public static StateStore readable(StateStore store) {
         return AbstractReadOnlyDecorator.getReadOnlyStore(store);
     }
 
-    /** What makes values of a store out of records of its changelog. */
+    /** Returns the converter from changelog records to the store's value format. */
     public static RecordConverter converter(StateStore store) {
         return StateManagerUtil.converterForStore(store);
     }
 
-    /** Kafka Streams' number of a part of a topology. */
+    /** Returns the id of a sub-topology. */
     public static int number(TopologyMetadata.Subtopology part) {
         return part.nodeGroupId;
     }
 
-    /** Has sources with patterns read those of the topics that match. */
+    /** Subscribes the pattern sources to the matching topics. */
     public static void subscribe(InternalTopologyBuilder topology, Set<String> topics) {
         topology.addSubscribedTopicsFromMetadata(topics, "");
     }
 
-    /** What a consumer for the topology subscribes to if a source has a pattern: all that any source reads. */
+    /** Returns the pattern that a consumer of this topology would subscribe to. It covers all sources. */
     public static Pattern subscription(InternalTopologyBuilder topology) {
         return Pattern.compile(topology.sourceTopicPatternString());
     }

@@ -1,2 +1,2 @@
-/** What Kafka Streams keeps to the package of its nodes and the platform's engine needs, too. */
+/** Access to the package-private members of Kafka Streams that Millrace's engine needs. */
 package org.apache.kafka.streams.processor.internals;
