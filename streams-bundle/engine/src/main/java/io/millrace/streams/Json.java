@@ -31,7 +31,7 @@ public final class Json {
         try {
             return value == null ? null : MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new SerializationException("cannot write as JSON: " + e.getOriginalMessage(), e);
+            throw new SerializationException("cannot serialize as JSON: " + e.getOriginalMessage(), e);
         }
     }
 
@@ -64,7 +64,7 @@ public final class Json {
         if (value == null || value instanceof String) {
             return (String) value;
         }
-        throw wrong(member, "a text", value);
+        throw wrong(member, "a string", value);
     }
 
     /** @throws IllegalArgumentException if the member is absent, null or not a whole number */
@@ -72,10 +72,10 @@ public final class Json {
         if (from.get(member) instanceof Long value) {
             return value;
         }
-        throw wrong(member, "a whole number", from.get(member));
+        throw wrong(member, "an integer", from.get(member));
     }
 
     private static IllegalArgumentException wrong(String member, String expected, Object value) {
-        return new IllegalArgumentException("member \"" + member + "\" should be " + expected + " and is " + value);
+        return new IllegalArgumentException("field \"" + member + "\" must be " + expected + " but is " + value);
     }
 }

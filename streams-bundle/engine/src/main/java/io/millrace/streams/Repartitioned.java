@@ -16,7 +16,7 @@ public record Repartitioned<K, V>(String name, Serde<K> keySerde, Serde<V> value
         Objects.requireNonNull(valueSerde, "valueSerde");
         if (partitions < 0) {
             throw new IllegalArgumentException("repartition topic " + name + ": " + partitions
-                    + " partitions; give at least 1, or 0 for as many as the input has");
+                    + " partitions; use at least 1, or 0 for the partition count of the input");
         }
     }
 

@@ -19,7 +19,7 @@ public record TimeWindows(long size, long advance, long grace) {
             throw new IllegalArgumentException("window advance is " + advance + " ms; it must be between 1 ms and the size, " + size + " ms");
         }
         if (grace < 0) {
-            throw new IllegalArgumentException("grace is " + grace + " ms; it must not be negative");
+            throw new IllegalArgumentException("grace period is " + grace + " ms; it must not be negative");
         }
     }
 

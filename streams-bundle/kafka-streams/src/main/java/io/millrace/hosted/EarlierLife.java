@@ -61,7 +61,7 @@ final class EarlierLife {
                 admin.deleteTopics(List.of(checkpoint)).all().get();
             }
         } catch (ExecutionException e) {
-            LOG.warn("job {}: what an earlier process left of it may delay its start: {}", settings.job(), e.getCause().toString());
+            LOG.warn("job {}: cannot clean up the group members and transactions of an earlier process, which may delay the start: {}", settings.job(), e.getCause().toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -36,7 +36,7 @@ record Settings(String job, Map<String, String> values) {
             });
         }
         if (!refused.isEmpty()) {
-            throw new PluginException("job " + job + ": the platform sets some keys of Kafka Streams itself; take out of its config " + refused);
+            throw new PluginException("job " + job + ": Millrace manages some Kafka Streams settings itself; remove these from the job's config: " + refused);
         }
         Map<String, String> values = new TreeMap<>(config);
         values.putAll(fixed);

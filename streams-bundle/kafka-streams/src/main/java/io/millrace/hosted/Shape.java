@@ -83,7 +83,7 @@ record Shape(Set<String> inputs, Collection<Set<String>> together, Map<String, S
             Map<String, Integer> counts = new TreeMap<>();
             group.forEach(topic -> partitions.apply(topic).ifPresent(count -> counts.put(topic, count)));
             if (new HashSet<>(counts.values()).size() > 1) {
-                return Optional.of("waits for topics that it joins to have the same number of partitions; they have " + counts);
+                return Optional.of("waits for its joined topics to have the same number of partitions; they have " + counts);
             }
         }
         return PatternSources.lacks(builder, partitions);
@@ -113,6 +113,6 @@ record Shape(Set<String> inputs, Collection<Set<String>> together, Map<String, S
         }
         Map<String, String> fresh = new TreeMap<>(candidate.kept);
         fresh.entrySet().removeAll(kept.entrySet());
-        return Optional.of("its state does not fit: it had " + gone.values() + " and would have " + fresh.values());
+        return Optional.of("its state is incompatible: it had " + gone.values() + " and would have " + fresh.values());
     }
 }

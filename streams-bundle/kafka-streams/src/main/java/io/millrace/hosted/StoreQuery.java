@@ -44,11 +44,11 @@ final class StoreQuery {
                 case SessionStore<?, ?> _ -> answer.sessions(store(store, QueryableStoreTypes.sessionStore()).fetch(key, key));
                 default -> answer.value(store(store, QueryableStoreTypes.keyValueStore()).get(key));
             }
-            return answer.text().orElseThrow(() -> new HttpError(404, "store " + store + " has nothing for the key " + text));
+            return answer.text().orElseThrow(() -> new HttpError(404, "store " + store + " has no entry for the key " + text));
         } catch (UnknownStateStoreException e) {
-            throw new HttpError(404, "the job has no store named " + store + "; its plan names them");
+            throw new HttpError(404, "the job has no store named " + store + "; the job's plan lists its stores");
         } catch (InvalidStateStoreException | IllegalStateException e) {
-            throw new HttpError(503, "store " + store + " cannot be asked as long as the job is " + streams.state() + ": " + Failure.line(e));
+            throw new HttpError(503, "store " + store + " cannot be queried while the job is " + streams.state() + ": " + Failure.line(e));
         }
     }
 

@@ -76,7 +76,7 @@ final class StreamsLife implements ProgramLife {
     public Optional<Throwable> failure() {
         Throwable known = failure.get();
         if (known == null && streams.state() == KafkaStreams.State.ERROR) {
-            return Optional.of(new IllegalStateException("Kafka Streams has stopped without telling why; the log says more"));
+            return Optional.of(new IllegalStateException("Kafka Streams stopped without reporting a cause; see the log"));
         }
         return Optional.ofNullable(known);
     }
@@ -105,7 +105,7 @@ final class StreamsLife implements ProgramLife {
         try (var _ = PluginScope.of(loader)) {
             // Leaves its group, so that the next life does not wait for this one.
             if (!streams.close(CloseOptions.timeout(PATIENCE).withGroupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP))) {
-                LOG.error("job {} does not stop: its code still runs after {} s", job, PATIENCE.toSeconds());
+                LOG.error("job {} did not stop: its code is still running after {} s", job, PATIENCE.toSeconds());
             }
         }
     }

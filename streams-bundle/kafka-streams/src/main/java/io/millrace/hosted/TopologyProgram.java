@@ -144,7 +144,7 @@ final class TopologyProgram implements FlowProgram {
 
     @Override
     public Optional<String> problem(Program candidate) {
-        return candidate instanceof TopologyProgram other ? shape.problem(other.shape) : Optional.of("it is for another engine");
+        return candidate instanceof TopologyProgram other ? shape.problem(other.shape) : Optional.of("it is written for a different stream engine");
     }
 
     @Override

@@ -54,7 +54,7 @@ class ShapeTest {
                 StreamJoined.with(Serdes.String(), Serdes.String(), Serdes.String()));
         clicks.merge(builder.stream("taps", TEXTS)).foreach((_, _) -> { });
         assertThat(lacks(shape(builder), Map.of("clicks", 2, "views", 3, "taps", 5)))
-                .isEqualTo("waits for topics that it joins to have the same number of partitions; they have {clicks=2, views=3}");
+                .isEqualTo("waits for its joined topics to have the same number of partitions; they have {clicks=2, views=3}");
         assertThat(lacks(shape(builder), Map.of("clicks", 3, "views", 3, "taps", 5))).isEqualTo("nothing");
     }
 

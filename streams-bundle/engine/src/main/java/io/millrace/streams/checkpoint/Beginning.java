@@ -52,13 +52,13 @@ public record Beginning(Map<TopicPartition, Long> positions, List<String> notes)
             }
         }
         if (!missing.isEmpty()) {
-            throw new UnfitStateException("its positions in " + missing + " are gone, while its state is there: the offsets of the group " + job
-                    + " expired or were deleted. Read from the start, records would count again; set the positions (kafka-consumer-groups --group " + job
+            throw new UnfitStateException("its offsets for " + missing + " are missing although its state exists: the offsets of group " + job
+                    + " expired or were deleted. Reading from the beginning would count records twice; set the offsets (kafka-consumer-groups --group " + job
                     + " --reset-offsets) and restart the job, or, " + UnfitStateException.anew(job));
         }
         boolean state = inputs.stream().anyMatch(Input::hasState);
-        return new Beginning(Map.copyOf(positions), anew.isEmpty() ? List.of() : List.of("topics " + anew + " were deleted and made anew; they are read from "
-                + "their beginning" + (state ? ", and the job's state from before stays" : "")));
+        return new Beginning(Map.copyOf(positions), anew.isEmpty() ? List.of() : List.of("topics " + anew + " were deleted and recreated; they are read from "
+                + "the beginning" + (state ? ", and the job keeps its existing state" : "")));
     }
 
     /** For who reads a part of the inputs. */
@@ -70,8 +70,8 @@ public record Beginning(Map<TopicPartition, Long> positions, List<String> notes)
 
     private static long checked(String job, Input input, long position) {
         if (position > input.end()) {
-            throw new UnfitStateException("its position in " + input.partition() + " is " + position + ", but the partition ends at " + input.end()
-                    + ": records were lost, or it was put back from a backup; set the position (kafka-consumer-groups --group " + job
+            throw new UnfitStateException("its offset for " + input.partition() + " is " + position + ", but the partition ends at " + input.end()
+                    + ": records were lost, or the partition was restored from a backup; set the offset (kafka-consumer-groups --group " + job
                     + " --reset-offsets) and restart the job");
         }
         return position;

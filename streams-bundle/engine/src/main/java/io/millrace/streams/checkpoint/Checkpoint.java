@@ -45,7 +45,7 @@ public record Checkpoint(Optional<Shape> shape, Map<String, String> changelogs, 
         Map<String, String> gone = new HashMap<>(changelogs);
         gone.entrySet().removeIf(changelog -> topics.hasId(changelog.getKey(), changelog.getValue()));
         if (!gone.isEmpty()) {
-            throw new UnfitStateException("its state is gone: " + new TreeSet<>(gone.keySet()) + " were deleted, and what the job has read would be missing in "
+            throw new UnfitStateException("its state is lost: " + new TreeSet<>(gone.keySet()) + " were deleted, so the records already processed would be missing from "
                     + "its results; " + UnfitStateException.anew(job));
         }
     }

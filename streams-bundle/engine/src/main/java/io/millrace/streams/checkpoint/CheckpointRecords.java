@@ -61,7 +61,7 @@ public final class CheckpointRecords {
                         new Position(node.path("topic_id").asText(), node.path("offset").longValue()));
             }
         } catch (IOException | RuntimeException e) {
-            throw new IllegalArgumentException("\"" + name + "\" is no record of a checkpoint: " + e.getMessage(), e);
+            throw new IllegalArgumentException("\"" + name + "\" is not a valid checkpoint record: " + e.getMessage(), e);
         }
     }
 

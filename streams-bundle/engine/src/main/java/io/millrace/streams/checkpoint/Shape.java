@@ -67,13 +67,13 @@ public record Shape(Map<String, String> parts, Map<String, String> formats) {
         if (parts.equals(other.parts)) {
             return formats.entrySet().stream().filter(format -> !other.formats.getOrDefault(format.getKey(), format.getValue()).equals(format.getValue()))
                     .sorted(Map.Entry.comparingByKey()).findFirst()
-                    .map(format -> "its state does not fit: the " + format.getKey() + " are of the type " + format.getValue() + " and would be of "
+                    .map(format -> "its state is incompatible: the " + format.getKey() + " have type " + format.getValue() + " and would have type "
                             + other.formats.get(format.getKey()));
         }
         Map<String, String> gone = new TreeMap<>(parts);
         gone.entrySet().removeAll(other.parts.entrySet());
         Map<String, String> fresh = new TreeMap<>(other.parts);
         fresh.entrySet().removeAll(parts.entrySet());
-        return Optional.of("its state does not fit: it had " + gone.values() + " and would have " + fresh.values());
+        return Optional.of("its state is incompatible: it had " + gone.values() + " and would have " + fresh.values());
     }
 }

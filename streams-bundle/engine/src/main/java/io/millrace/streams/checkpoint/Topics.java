@@ -39,7 +39,7 @@ public record Topics(Map<String, Topic> byName) {
                 return Optional.of("topic " + name + " was deleted");
             }
             if (!after.id().equals(before.id())) {
-                return Optional.of("topic " + name + " was deleted and made anew");
+                return Optional.of("topic " + name + " was deleted and recreated");
             }
             if (after.partitions() != before.partitions()) {
                 return Optional.of("topic " + name + " has " + after.partitions() + " partitions instead of " + before.partitions());

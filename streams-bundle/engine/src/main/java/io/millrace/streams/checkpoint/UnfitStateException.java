@@ -11,6 +11,6 @@ public final class UnfitStateException extends RuntimeException {
 
     /** The advice to begin from nothing. */
     public static String anew(String job) {
-        return "to begin anew, delete its internal topics and offsets (kafka-streams-application-reset --application-id " + job + ") and restart it";
+        return "to start over, delete its internal topics and offsets (kafka-streams-application-reset --application-id " + job + ") and restart it";
     }
 }

@@ -38,7 +38,7 @@ public final class Activator implements BundleActivator {
         List<String> complaints = new CopyOnWriteArrayList<>();
         JobFiles.read(files.given(), complaints::add).forEach(spec -> add(spec, true, complaints));
         JobFiles.read(files.made(), complaints::add).forEach(spec -> add(spec, false, complaints));
-        complaints.forEach(complaint -> LOG.error("a job file is not used: {}", complaint));
+        complaints.forEach(complaint -> LOG.error("ignoring an invalid job file: {}", complaint));
         MadeJobs made = new MadeJobs(jobs, files);
 
         // The broker offers its logs and the cluster before it offers itself, which says "accepts connections".
@@ -48,7 +48,7 @@ public final class Activator implements BundleActivator {
                 ServiceReference<LocalLogs> logs = context.getServiceReference(LocalLogs.class);
                 ServiceReference<Cluster> nodes = context.getServiceReference(Cluster.class);
                 if (logs == null || nodes == null) {
-                    LOG.error("the broker offers no access to its logs and its cluster in this process; no job can run");
+                    LOG.error("no job can run: the broker provides no in-process access to its logs and cluster");
                     return null;
                 }
                 Cluster cluster = context.getService(nodes);

@@ -34,8 +34,8 @@ final class CommitPace {
      */
     static long transactionMillis(long intervalMillis, long longest) {
         if (intervalMillis >= longest) {
-            throw new IllegalStateException("commit.interval.ms is " + intervalMillis + ", and the node's transaction.max.timeout.ms ends transactions after "
-                    + longest + " ms; shorten the one or lengthen the other");
+            throw new IllegalStateException("commit.interval.ms is " + intervalMillis + ", but the node's transaction.max.timeout.ms aborts transactions after "
+                    + longest + " ms; lower commit.interval.ms or raise transaction.max.timeout.ms");
         }
         return Math.min(longest, intervalMillis + SLACK_MILLIS);
     }

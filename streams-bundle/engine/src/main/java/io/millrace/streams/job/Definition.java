@@ -106,5 +106,5 @@ sealed interface Definition {
         }
     }
 
-    String OTHER_ENGINE = "it is written for another stream engine, which cannot read its state";
+    String OTHER_ENGINE = "it is written for a different stream engine, which cannot read its state";
 }

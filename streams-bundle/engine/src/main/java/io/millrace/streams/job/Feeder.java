@@ -79,7 +79,7 @@ final class Feeder {
             if (start <= position) {
                 throw e;
             }
-            LOG.warn("{}-{}: offset {} is not in the log any more, which retention shortened before the job read it; going on at {}",
+            LOG.warn("{}-{}: offset {} was deleted by retention before the job read it; resuming at offset {}",
                     input.topic(), input.partition(), position, start);
             put(new Chunk(Collections.emptyIterator(), start));
             position = start;

@@ -83,7 +83,7 @@ final class HostedRun extends Run {
     String ask(String store, String key) {
         ProgramLife now = life;
         if (now == null) {
-            throw new HttpError(503, "job " + spec.name() + " is " + status.state() + " and has no state to ask" + (status.detail().isEmpty() ? "" : ": " + status.detail()));
+            throw new HttpError(503, "job " + spec.name() + " is " + status.state() + " and its state cannot be queried" + (status.detail().isEmpty() ? "" : ": " + status.detail()));
         }
         return now.ask(store, key);
     }

@@ -106,16 +106,16 @@ final class InternalTopics implements AutoCloseable {
                 }
                 boolean chosen = there.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG && !key.equals("message.timestamp.type");
                 if (chosen) {
-                    LOG.warn("topic {} has {}={}, which a job's topic is given as {}", topic.name(), key, there.value(), value);
+                    LOG.warn("topic {} has {}={}, but the job's internal topics normally use {}", topic.name(), key, there.value(), value);
                 } else {
-                    LOG.info("topic {} gets {}={} instead of {}", topic.name(), key, value, there.value());
+                    LOG.info("topic {}: setting {}={} (was {})", topic.name(), key, value, there.value());
                     changes.computeIfAbsent(found.getKey(), _ -> new ArrayList<>())
                             .add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET));
                 }
             });
         }
         if (!changes.isEmpty()) {
-            await(admin.incrementalAlterConfigs(changes).all(), "set the settings of the job's topics");
+            await(admin.incrementalAlterConfigs(changes).all(), "update the settings of the job's topics");
         }
     }
 
@@ -139,7 +139,7 @@ final class InternalTopics implements AutoCloseable {
                 throw new KafkaException("cannot list transactions: " + e.getCause().getMessage(), e.getCause());
             }
             // Brokers before Kafka 3.0 do not tell them. Whoever is left stops by itself, and its transaction is waited for.
-            LOG.debug("transactions cannot be listed", e);
+            LOG.debug("cannot list transactions", e);
         }
     }
 
@@ -147,7 +147,7 @@ final class InternalTopics implements AutoCloseable {
     Map<TopicPartition, OffsetAndMetadata> positions(String group, Collection<TopicPartition> partitions) throws InterruptedException {
         Map<TopicPartition, OffsetAndMetadata> committed = await(admin.listConsumerGroupOffsets(Map.of(group,
                 new ListConsumerGroupOffsetsSpec().topicPartitions(partitions)), new ListConsumerGroupOffsetsOptions().requireStable(true))
-                .partitionsToOffsetAndMetadata(group), "read the positions of group " + group);
+                .partitionsToOffsetAndMetadata(group), "read the committed offsets of group " + group);
         Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>(committed);
         positions.values().removeIf(Objects::isNull);
         return positions;

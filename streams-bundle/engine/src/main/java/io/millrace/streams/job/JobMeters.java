@@ -13,22 +13,22 @@ import java.util.function.ToLongFunction;
 final class JobMeters implements MeterSource {
 
     private static final String BEAN = "io.millrace.streams:type=job-metrics,job={job}#";
-    private static final Meter STATE = Meter.state("millrace_stream_job_state", "1 for the state a job is in.").as(BEAN + "state");
-    private static final Meter COMMITS = Meter.summary("millrace_stream_commit_ms", "Commits: from flushing state to the transaction being durable.", 1e-3)
+    private static final Meter STATE = Meter.state("millrace_stream_job_state", "1 for the job's current state.").as(BEAN + "state");
+    private static final Meter COMMITS = Meter.summary("millrace_stream_commit_ms", "Commit latency, from flushing state until the transaction is durable.", 1e-3)
             .as(BEAN + "commit-latency-*");
-    private static final Meter COMMIT_RECORDS = Meter.summary("millrace_stream_commit_records", "Records that one commit wrote.", 1)
+    private static final Meter COMMIT_RECORDS = Meter.summary("millrace_stream_commit_records", "Records written per commit.", 1)
             .as(BEAN + "commit-records-*");
     private static final Map<Meter, ToLongFunction<JobCounters>> COUNTERS = new LinkedHashMap<>();
     private static final Map<Meter, ToDoubleFunction<Run>> GAUGES = new LinkedHashMap<>();
 
     static {
         counter("millrace_stream_records_in_total", "process-*", "Records processed.", JobCounters::processed);
-        counter("millrace_stream_records_out_total", "write-*", "Records written: results, repartitioned records and changes of state.", JobCounters::written);
-        counter("millrace_stream_records_late_total", "dropped-late-*", "Windows that did not get a record because their grace was over.", JobCounters::late);
+        counter("millrace_stream_records_out_total", "write-*", "Records written: results, repartitioned records and changelog records.", JobCounters::written);
+        counter("millrace_stream_records_late_total", "dropped-late-*", "Late records dropped after the grace period, counted once per window.", JobCounters::late);
         counter("millrace_stream_records_dropped_total", "dropped-*", "Records dropped for a null key or value or a negative timestamp.",
                 JobCounters::dropped);
         counter("millrace_stream_job_restarts_total", "restart-*", "Restarts after failures.", JobCounters::restarts);
-        gauge("millrace_stream_lag", "records-lag", "Records that could be read and are not processed, as of the last commit.", run -> run.progress().lag());
+        gauge("millrace_stream_lag", "records-lag", "Records available but not yet processed, as of the last commit.", run -> run.progress().lag());
         gauge("millrace_stream_state_entries", "state-entries", "Entries of all state stores, as of the last commit.", run -> run.progress().stateEntries());
         gauge("millrace_stream_tasks", "task-count", "Tasks.", Run::tasks);
     }

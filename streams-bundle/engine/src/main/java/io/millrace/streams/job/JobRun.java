@@ -70,7 +70,7 @@ final class JobRun extends Run {
         } catch (NumberFormatException e) {
             // said below
         }
-        throw new IllegalArgumentException("job " + spec.name() + ": " + key + " is \"" + value + "\"; it should be a number from " + least + " to " + most);
+        throw new IllegalArgumentException("job " + spec.name() + ": " + key + " is \"" + value + "\"; it must be a number from " + least + " to " + most);
     }
 
     @Override
@@ -125,12 +125,12 @@ final class JobRun extends Run {
                 failure = run(admin, made, topics);
             }
             if (failure.isPresent() && failure.get() instanceof AnotherLifeException) {
-                LOG.info("job {} starts anew: {}", spec.name(), failure.get().getMessage());
+                LOG.info("job {} restarts from its last commit: {}", spec.name(), failure.get().getMessage());
                 return Optional.empty();
             }
             Optional<String> change = topics.change(made.ready().seen());
             if (failure.isPresent() && change.isPresent() && !isStopping()) {
-                LOG.info("job {} ended as {}: {}", spec.name(), change.get(), message(failure.get()));
+                LOG.info("job {} stopped because {}: {}", spec.name(), change.get(), message(failure.get()));
                 return Optional.empty();
             }
             return failure;
@@ -168,7 +168,7 @@ final class JobRun extends Run {
             made.stop();
         }
         if (made.awaitRestored() && !isStopping()) {
-            LOG.info("job {}{} runs: {} tasks on {} threads", spec.name(), share.isAll() ? "" : ", share " + (share.number() + 1) + " of " + share.of() + ",", tasks,
+            LOG.info("job {}{} is running: {} tasks on {} threads", spec.name(), share.isAll() ? "" : ", shard " + (share.number() + 1) + " of " + share.of() + ",", tasks,
                     made.size());
             String notes = String.join("; ", made.ready().beginning().notes());
             if (!notes.isEmpty()) {
@@ -204,7 +204,7 @@ final class JobRun extends Run {
             }
             Optional<String> change = topics.change(made.ready().seen());
             if (change.isPresent()) {
-                LOG.info("job {} starts anew: {}", spec.name(), change.get());
+                LOG.info("job {} restarts from its last commit: {}", spec.name(), change.get());
                 made.stop();
             }
         }
@@ -217,7 +217,7 @@ final class JobRun extends Run {
             try {
                 admin.deleteBefore(done);
             } catch (RuntimeException e) {
-                LOG.warn("job {}: {}; trying again in {} s", spec.name(), e.getMessage(), PURGE_MILLIS / 1000);
+                LOG.warn("job {}: {}; will retry in {} s", spec.name(), e.getMessage(), PURGE_MILLIS / 1000);
             }
         }
     }
@@ -231,14 +231,14 @@ final class JobRun extends Run {
             throw new HttpError(404, "the job has no store named " + store + "; it has " + new TreeSet<>(flow.stores()));
         }
         if (status.state() != JobState.RUNNING) {
-            throw new HttpError(503, "job " + spec.name() + " is " + status.state() + " and has no state to ask"
+            throw new HttpError(503, "job " + spec.name() + " is " + status.state() + " and its state cannot be queried"
                     + (status.detail().isEmpty() ? "" : ": " + status.detail()));
         }
         try {
-            return workers.ask(task -> task.ask(store, key)).orElseThrow(() -> new HttpError(404, "store " + store + " has nothing for the key " + key));
+            return workers.ask(task -> task.ask(store, key)).orElseThrow(() -> new HttpError(404, "store " + store + " has no entry for the key " + key));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new HttpError(503, "the node stops");
+            throw new HttpError(503, "the node is shutting down");
         }
     }
 

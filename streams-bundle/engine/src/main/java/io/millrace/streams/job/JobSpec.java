@@ -35,29 +35,29 @@ record JobSpec(String name, String job, Map<String, String> config) {
         try {
             root = MAPPER.readTree(json);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(from + " is not JSON: " + e.getOriginalMessage());
+            throw new IllegalArgumentException(from + " is not valid JSON: " + e.getOriginalMessage());
         }
         if (root == null || !root.isObject()) {
-            throw new IllegalArgumentException(from + " should be an object {\"name\": .., \"job\": .., \"config\": {..}}");
+            throw new IllegalArgumentException(from + " must be an object {\"name\": .., \"job\": .., \"config\": {..}}");
         }
         Set<String> unknown = new TreeSet<>();
         root.fieldNames().forEachRemaining(unknown::add);
         unknown.removeAll(MEMBERS);
         if (!unknown.isEmpty()) {
-            throw new IllegalArgumentException(from + ": unknown members " + unknown + "; a job has name, job and config");
+            throw new IllegalArgumentException(from + ": unknown fields " + unknown + "; a job has name, job and config");
         }
         String name = text(root, "name", from);
         if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
-            throw new IllegalArgumentException(from + ": the name \"" + name + "\" should be 1 to 100 letters, digits, '.', '_' or '-'");
+            throw new IllegalArgumentException(from + ": the name \"" + name + "\" must be 1 to 100 letters, digits, '.', '_' or '-'");
         }
         JsonNode config = root.path("config");
         if (!config.isMissingNode() && !config.isObject()) {
-            throw new IllegalArgumentException(from + ": config should be an object of texts");
+            throw new IllegalArgumentException(from + ": config must be an object with string values");
         }
         Map<String, String> values = new LinkedHashMap<>();
         config.properties().forEach(entry -> {
             if (!entry.getValue().isValueNode() || entry.getValue().isNull()) {
-                throw new IllegalArgumentException(from + ": config member \"" + entry.getKey() + "\" should be a text");
+                throw new IllegalArgumentException(from + ": setting \"" + entry.getKey() + "\" must be a string");
             }
             values.put(entry.getKey(), entry.getValue().asText());
         });
@@ -67,7 +67,7 @@ record JobSpec(String name, String job, Map<String, String> config) {
     private static String text(JsonNode root, String member, String from) {
         JsonNode value = root.path(member);
         if (!value.isTextual() || value.textValue().isBlank()) {
-            throw new IllegalArgumentException(from + ": the member \"" + member + "\" is missing or not a text");
+            throw new IllegalArgumentException(from + ": the field \"" + member + "\" is missing or not a string");
         }
         return value.textValue();
     }

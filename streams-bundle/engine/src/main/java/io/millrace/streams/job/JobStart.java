@@ -48,7 +48,7 @@ record JobStart(String job, Flow flow, Share share, boolean hasRivals, JobTopics
     Ready prepare(InternalTopics admin, Transactions transactions) throws InterruptedException {
         Checkpoint checkpoint = Positions.read(logs, topics.checkpoint(), stopping);
         if (stopping.getAsBoolean()) {
-            throw new InterruptedException("job " + job + " was stopped while it started");
+            throw new InterruptedException("job " + job + " was stopped during startup");
         }
         Kept kept = flow.kept();
         Shape shape = new Shape(kept.parts(), kept.formats());
@@ -89,7 +89,7 @@ record JobStart(String job, Flow flow, Share share, boolean hasRivals, JobTopics
             admin.create(topic);
             while (logs.partitions(topic.name()).isEmpty()) {
                 if (stopping.getAsBoolean()) {
-                    throw new InterruptedException("job " + job + " was stopped while it started");
+                    throw new InterruptedException("job " + job + " was stopped during startup");
                 }
                 Thread.sleep(5);
             }
@@ -97,8 +97,8 @@ record JobStart(String job, Flow flow, Share share, boolean hasRivals, JobTopics
         for (InternalTopic topic : wanted) {
             int partitions = logs.partitions(topic.name()).orElse(topic.partitions());
             if (partitions != topic.partitions()) {
-                throw new UnfitStateException("internal topic " + topic.name() + " has " + partitions + " partitions where the job's inputs " + topics.read(topics.now())
-                        + " ask for " + topic.partitions() + "; state cannot be moved between partitions: give the job another name, or, "
+                throw new UnfitStateException("internal topic " + topic.name() + " has " + partitions + " partitions, but the job's inputs " + topics.read(topics.now())
+                        + " require " + topic.partitions() + "; state cannot be moved between partitions: give the job another name, or, "
                         + UnfitStateException.anew(job));
             }
         }

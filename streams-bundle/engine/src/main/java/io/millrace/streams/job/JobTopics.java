@@ -80,7 +80,7 @@ final class JobTopics {
         }
         Set<String> come = matching(flow, logs);
         come.removeAll(seen.byName().keySet());
-        return come.isEmpty() ? Optional.empty() : Optional.of("there are new topics " + come + " that it reads");
+        return come.isEmpty() ? Optional.empty() : Optional.of("new topics " + come + " match its source pattern");
     }
 
     /** All that exist now. */

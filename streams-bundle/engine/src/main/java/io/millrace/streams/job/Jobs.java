@@ -62,9 +62,9 @@ final class Jobs implements PluginHost, HealthCheck {
             return;
         }
         LOG.info(switch (now) {
-            case NOTHING -> "jobs stop here: " + placement.elsewhere();
-            case ALL -> "jobs run here from now on";
-            case SHARES -> "jobs are shared with the other nodes from now on";
+            case NOTHING -> "stopping jobs on this node: " + placement.elsewhere();
+            case ALL -> "all jobs now run on this node";
+            case SHARES -> "jobs are now distributed across the cluster's nodes";
         });
         part = now;
         if (now == Part.NOTHING) {
@@ -90,7 +90,7 @@ final class Jobs implements PluginHost, HealthCheck {
     /** @throws IllegalStateException if there is one of that name */
     synchronized void add(JobSpec spec, boolean fromFile) {
         if (jobs.containsKey(spec.name())) {
-            throw new IllegalStateException("there is a job named " + spec.name() + " already; delete it first or choose another name");
+            throw new IllegalStateException("job " + spec.name() + " already exists; delete it first or choose another name");
         }
         Job job = new Job(spec, fromFile);
         jobs.put(spec.name(), job);
@@ -205,7 +205,7 @@ final class Jobs implements PluginHost, HealthCheck {
                 provided.put(((StreamJob) plugin.load(className).getConstructor().newInstance()).name(), className);
             } catch (Exception | LinkageError e) {
                 throw new PluginException("plugin " + plugin.name() + ": its job class " + className + " cannot be used: " + e
-                        + "; it needs to be public, with a public constructor without arguments", e);
+                        + "; it must be public and have a public no-argument constructor", e);
             }
         }
         return provided;
@@ -221,7 +221,7 @@ final class Jobs implements PluginHost, HealthCheck {
         for (Job job : running(current)) {
             Optional<String> problem = job.run().definition().problem(maker.define(job.spec(), candidate, provided));
             if (problem.isPresent()) {
-                throw new PluginException("job " + job.spec().name() + " cannot go on with plugin " + candidate.name() + " " + candidate.version() + ": "
+                throw new PluginException("job " + job.spec().name() + " cannot resume with plugin " + candidate.name() + " " + candidate.version() + ": "
                         + problem.get() + "; start the new version under another job name");
             }
         }
@@ -234,7 +234,7 @@ final class Jobs implements PluginHost, HealthCheck {
         try {
             endSoon(moving);
             for (Job job : moving) {
-                halt(job, "moves to version " + candidate.version() + " of its plugin");
+                halt(job, "switching to version " + candidate.version() + " of its plugin");
                 Run run = maker.make(job, candidate, plugins.get(candidate), part);
                 job.runs(run, candidate);
                 run.start();
@@ -250,14 +250,14 @@ final class Jobs implements PluginHost, HealthCheck {
             plugins.remove(candidate);
             endSoon(moving);
             for (Job job : moving) {
-                halt(job, "moves back");
+                halt(job, "rolling back to the previous plugin version");
                 startIfPossible(job);
             }
             if (e instanceof PluginException failed) {
                 throw failed;
             }
             Thread.currentThread().interrupt();
-            throw new PluginException("interrupted while jobs moved to plugin " + candidate.name() + " " + candidate.version(), e);
+            throw new PluginException("interrupted while switching jobs to plugin " + candidate.name() + " " + candidate.version(), e);
         }
         plugins.remove(current);
         if (provides) {

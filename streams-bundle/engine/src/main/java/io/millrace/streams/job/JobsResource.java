@@ -35,19 +35,19 @@ final class JobsResource {
             case 1 -> switch (call.method()) {
                 case "GET" -> json(200, MAPPER.createArrayNode().addAll(jobs.list().stream().map(JobsResource::describe).toList()));
                 case "POST" -> create(call);
-                default -> throw new HttpError(405, call.method() + " /jobs is not known; use GET or POST");
+                default -> throw new HttpError(405, call.method() + " /jobs is not supported; use GET or POST");
             };
             case 2 -> switch (call.method()) {
                 case "GET" -> json(200, describe(job(path.get(1))));
                 case "DELETE" -> delete(path.get(1));
-                default -> throw new HttpError(405, call.method() + " of a job is not known; use GET or DELETE");
+                default -> throw new HttpError(405, call.method() + " /jobs/{name} is not supported; use GET or DELETE");
             };
             case 3 -> {
                 if (path.get(2).equals("plan") && call.method().equals("GET")) {
                     yield plan(call, run(path.get(1)));
                 }
                 if (!path.get(2).equals("restart") || !call.method().equals("POST")) {
-                    throw new HttpError(404, "only POST /jobs/{name}/restart and GET /jobs/{name}/plan are known here");
+                    throw new HttpError(404, "unknown route; use POST /jobs/{name}/restart or GET /jobs/{name}/plan");
                 }
                 job(path.get(1));
                 jobs.restart(path.get(1));
@@ -55,17 +55,17 @@ final class JobsResource {
             }
             case 4 -> {
                 if (!path.get(2).equals("stores") || !call.method().equals("GET")) {
-                    throw new HttpError(404, "only GET /jobs/{name}/stores/{store}?key=.. is known here");
+                    throw new HttpError(404, "unknown route; use GET /jobs/{name}/stores/{store}?key=..");
                 }
-                String key = call.parameter("key").orElseThrow(() -> new HttpError(400, "which key? Ask with ?key=.."));
+                String key = call.parameter("key").orElseThrow(() -> new HttpError(400, "the query parameter key is missing; add ?key=.."));
                 yield HttpAnswer.json(200, run(path.get(1)).ask(path.get(3), key));
             }
-            default -> throw new HttpError(404, "nothing is known under /jobs/{name}/{..}/{..}");
+            default -> throw new HttpError(404, "unknown route under /jobs/{name}/{..}/{..}");
         };
     }
 
     private Job job(String name) {
-        return jobs.get(name).orElseThrow(() -> new HttpError(404, "there is no job named " + name));
+        return jobs.get(name).orElseThrow(() -> new HttpError(404, "job " + name + " does not exist"));
     }
 
     private Run run(String name) {
@@ -91,14 +91,14 @@ final class JobsResource {
             throw new HttpError(400, e.getMessage());
         }
         if (!made.create(spec)) {
-            throw new HttpError(409, "there is a job named " + spec.name() + " already; delete it first or choose another name");
+            throw new HttpError(409, "job " + spec.name() + " already exists; delete it first or choose another name");
         }
         return json(201, describe(job(spec.name())));
     }
 
     private HttpAnswer delete(String name) throws IOException {
         if (job(name).isFromFile()) {
-            throw new HttpError(409, "job " + name + " is asked for by a file in " + given + "; remove the file and restart the node");
+            throw new HttpError(409, "job " + name + " is defined by a file in " + given + "; remove the file and restart the node");
         }
         made.delete(name);
         return HttpAnswer.empty(204);

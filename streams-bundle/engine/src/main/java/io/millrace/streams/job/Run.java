@@ -45,8 +45,8 @@ abstract class Run {
      * @throws HttpError if that cannot be
      */
     String ask(String store, String key) {
-        throw new HttpError(404, "job " + spec.name() + " keeps its state in a form that cannot be asked for the key " + key + " of " + store
-                + "; programs for Kafka Streams can be asked");
+        throw new HttpError(404, "job " + spec.name() + " does not support state queries (key " + key + ", store " + store
+                + "); only Kafka Streams jobs can be queried");
     }
 
     abstract int tasks();
@@ -105,16 +105,16 @@ abstract class Run {
                 }
                 String message = message(failure.get());
                 if (isStopping()) {
-                    LOG.info("job {} stops without its last commit, which the next start makes up for: {}", spec.name(), message);
+                    LOG.info("job {} stopped without a final commit, and will reprocess the uncommitted records at its next start: {}", spec.name(), message);
                     continue;
                 }
                 Optional<Duration> pause = failure.get() instanceof UnfitStateException ? Optional.empty() : budget.failed(System.nanoTime());
                 if (pause.isEmpty()) {
-                    LOG.error("job {} failed and is not started again by itself: {}", spec.name(), message, failure.get());
+                    LOG.error("job {} failed and will not be restarted automatically: {}", spec.name(), message, failure.get());
                     status = new Status(JobState.FAILED, message);
                     return;
                 }
-                LOG.warn("job {} failed; starting again in {} ms: {}", spec.name(), pause.get().toMillis(), message, failure.get());
+                LOG.warn("job {} failed; restarting in {} ms: {}", spec.name(), pause.get().toMillis(), message, failure.get());
                 status = new Status(JobState.RESTARTING, message);
                 restarts.incrementAndGet();
                 counters.restarted();

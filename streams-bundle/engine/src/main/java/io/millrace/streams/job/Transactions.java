@@ -88,7 +88,7 @@ final class Transactions implements Output, AutoCloseable {
             if (failed.getCause() == null) {
                 throw failed;
             }
-            throw new IllegalStateException("cannot write: " + failed.getCause().getMessage(), failed.getCause());
+            throw new IllegalStateException("cannot write the job's output: " + failed.getCause().getMessage(), failed.getCause());
         }
         open = false;
         long written = sent;

@@ -172,7 +172,7 @@ final class Worker {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failed ? failed : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new HttpError(503, "the job was busy for " + ANSWER_SECONDS + " s; ask again");
+            throw new HttpError(503, "the job was busy for " + ANSWER_SECONDS + " s; retry the query");
         }
     }
 
@@ -281,7 +281,7 @@ final class Worker {
             try {
                 task.close();
             } catch (RuntimeException e) {
-                LOG.warn("partition {} of a job was not closed in order: {}", task.partition(), e.toString());
+                LOG.warn("the job's task for partition {} did not close cleanly: {}", task.partition(), e.toString());
             }
         }
     }

@@ -63,7 +63,7 @@ public final class PlanBuilder implements StreamsBuilder {
     Store store(String kind, Materialized<?, ?> materialized) {
         String name = materialized.name() == null ? kind + "-" + operators.size() : materialized.name();
         if (!stores.add(name)) {
-            throw new IllegalArgumentException("two stores are named " + name + "; give each Materialized a name of its own");
+            throw new IllegalArgumentException("two stores are named " + name + "; give each Materialized a unique name");
         }
         return new Store(name, untyped(materialized.keySerde()), untyped(materialized.valueSerde()));
     }
@@ -71,7 +71,7 @@ public final class PlanBuilder implements StreamsBuilder {
     Operator repartition(Operator input, String kind, String name, Serde<?> key, Serde<?> value, int partitions, boolean table, boolean keyed) {
         String named = name == null ? kind + "-" + operators.size() : name;
         if (!repartitions.add(named)) {
-            throw new IllegalArgumentException("two repartition topics are named " + named + "; give each a name of its own");
+            throw new IllegalArgumentException("two repartition topics are named " + named + "; give each a unique name");
         }
         return add(new Operator.Repartition(input, named, untyped(key), untyped(value), partitions, table, keyed));
     }

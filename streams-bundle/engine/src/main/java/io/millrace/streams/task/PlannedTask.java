@@ -157,7 +157,7 @@ public final class PlannedTask implements Task {
         try {
             chain.flush();
         } catch (RuntimeException e) {
-            throw new RecordException("task " + id + ", handing on its aggregates: " + e, e);
+            throw new RecordException("task " + id + ", while forwarding its aggregates: " + e, e);
         }
     }
 }

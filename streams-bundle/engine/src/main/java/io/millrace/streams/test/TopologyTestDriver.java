@@ -113,7 +113,7 @@ public final class TopologyTestDriver {
     /** Appends a record to an input topic and does nothing more. */
     public <K, V> void feed(String topic, Serde<K> keySerde, Serde<V> valueSerde, K key, V value, long timestamp) {
         if (!inputs.containsKey(topic)) {
-            throw new IllegalArgumentException("the job does not read " + topic + " but " + inputs.keySet());
+            throw new IllegalArgumentException("the job does not read " + topic + "; it reads " + inputs.keySet());
         }
         byte[] keyBytes = keySerde.serializer().serialize(topic, key);
         int partition = keyBytes == null ? 0 : BuiltInPartitioner.partitionForKey(keyBytes, count(topic));

@@ -43,7 +43,7 @@ public final class TextKey {
                 default -> keys.deserialize("", text.getBytes(StandardCharsets.UTF_8));
             };
         } catch (RuntimeException e) {
-            throw new HttpError(400, "\"" + text + "\" is no key of store " + store.name() + ", whose keys are read by " + keys.getClass().getSimpleName()
+            throw new HttpError(400, "\"" + text + "\" is not a valid key for store " + store.name() + ", whose key deserializer is " + keys.getClass().getSimpleName()
                     + ": " + Failure.line(e));
         }
     }
