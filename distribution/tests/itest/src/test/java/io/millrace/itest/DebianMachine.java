@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A machine to install packages on, which begins as this one is and leaves nothing on it: namespaces of its own, and an overlay over the root folder. What a
- * service is started with by systemd, {@code systemctl.sh} does there. Needs root, dpkg, overlayfs and iproute2.
+ * A disposable copy of this machine for installing packages: private namespaces and an overlay over the root
+ * directory, so the host stays unchanged. {@code systemctl.sh} starts services in place of systemd. Needs root, dpkg,
+ * overlayfs and iproute2.
  */
 final class DebianMachine implements AutoCloseable {
 
@@ -32,12 +33,12 @@ final class DebianMachine implements AutoCloseable {
         this.inside = process.children().findFirst().orElseThrow().pid();
     }
 
-    /** Where there can be none, the test of what is said is skipped with the reason. */
+    /** Skips the test, naming {@code tested} and the reason, if the machine cannot be created. */
     static DebianMachine start(Path folder, String tested) throws IOException, InterruptedException {
-        assumeTrue("root".equals(System.getProperty("user.name")), tested + " is not tested: a file system of its own needs root");
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), tested + " is not tested: there is no dpkg");
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemctl")), tested + " is not tested: there is no systemctl");
-        assumeTrue(Files.notExists(Path.of("/etc/millrace")), tested + " is not tested: this machine has it installed");
+        assumeTrue("root".equals(System.getProperty("user.name")), tested + " is not tested: a private file system needs root");
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), tested + " is not tested: dpkg is not installed");
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemctl")), tested + " is not tested: systemctl is not installed");
+        assumeTrue(Files.notExists(Path.of("/etc/millrace")), tested + " is not tested: Millrace is installed on this machine");
         Path script = copy("debian-machine.sh", folder.resolve("debian-machine.sh"));
         Path machine = Files.createDirectory(folder.resolve("machine"));
         Process process = new ProcessBuilder("unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "sh", script.toString(), machine.toString(),
@@ -50,7 +51,7 @@ final class DebianMachine implements AutoCloseable {
         }
         assumeTrue(line != null, () -> tested + " is not tested: a file system of its own is refused here:\n" + told);
         DebianMachine started = new DebianMachine(process, machine.resolve("root"));
-        // By the folder, packages see that systemd runs.
+        // Packages take this directory as the sign that systemd is running.
         started.run("mv /usr/bin/systemctl /usr/bin/systemctl.real; mkdir -p /run/systemd/system");
         started.put(copy("systemctl.sh", folder.resolve("systemctl")), "/usr/bin/systemctl");
         started.run("chmod 755 /usr/bin/systemctl");
@@ -58,7 +59,7 @@ final class DebianMachine implements AutoCloseable {
         if (state.exitCode() != 0) {
             started.close();
         }
-        assumeTrue(state.exitCode() == 0, () -> tested + " is not tested: the packages of this machine are in disorder: " + state.output());
+        assumeTrue(state.exitCode() == 0, () -> tested + " is not tested: this machine has broken packages: " + state.output());
         return started;
     }
 
@@ -78,13 +79,13 @@ final class DebianMachine implements AutoCloseable {
         assertThat(copied.exitCode()).as(copied.output()).isZero();
     }
 
-    /** What root types there. */
+    /** Runs a shell command as root in the machine. */
     Result call(String command) throws IOException, InterruptedException {
         return Result.of(LIMIT, enter("chroot", root.toString(), "env", "-i", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8",
                 "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", command), Map.of());
     }
 
-    /** @return what it printed */
+    /** Runs a command that must succeed, and returns its output. */
     String run(String command) throws IOException, InterruptedException {
         Result result = call(command);
         assertThat(result.exitCode()).as("%s%n%s", command, result.output()).isZero();

@@ -17,13 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The package that {@code distribution/deb/build} makes, installed, upgraded and removed as docs/installation.md says. */
+/** Installs, upgrades and removes the package from {@code distribution/deb/build} as docs/installation.md describes. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag(Suite.COMPAT)
 class DebianPackageIT {
 
     private static final Path DISTRIBUTION = Path.of("..", "..");
-    /** One after the present one, with a change in a file that people rarely touch. It records no start, which takes as long as all else here: a file is where that is kept. */
+    /**
+     * Builds the next version of the package, with a change in a file that users rarely edit. A plain file blocks the
+     * cache directory, so the upgrade skips the startup recording, which would double the test's time.
+     */
     private static final String NEXT_VERSION = """
             set -e
             cd /tmp
@@ -45,13 +48,13 @@ class DebianPackageIT {
         }
     }
 
-    /** What the page has people type, by how the block begins. */
+    /** Returns the commands of the page's block that starts with the prefix. */
     private static List<String> typed(String begin) throws IOException {
         return PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "installation.md"))).stream().map(PageBlock::text).filter(block -> block.startsWith(begin)).findFirst()
                 .orElseThrow().lines().map(line -> line.replaceFirst("^sudo ", "")).toList();
     }
 
-    /** Until the service says so: a command that asks would take longer than the start. */
+    /** Polls the service's log, because a status command would take longer than the startup. */
     private static void awaitNode(DebianMachine machine) throws IOException, InterruptedException {
         machine.run("cd /run; for i in $(seq 1200); do ! grep -q '^Millrace ready' millrace.service.log || exit 0; sleep 0.1; done; cat millrace.service.log; exit 1");
     }
@@ -95,11 +98,11 @@ class DebianPackageIT {
             assertThat(process(machine)).isNotEqualTo(process);
             assertThat(machine.run("millrace consume orders --data /var/lib/millrace")).isEqualTo("tea\n");
             assertThat(machine.run("millrace topic create later --data /var/lib/millrace && millrace topic describe later --data /var/lib/millrace").lines()
-                    .filter(line -> line.matches("\\d .*"))).as("partitions by the administrator's line").hasSize(3);
+                    .filter(line -> line.matches("\\d .*"))).as("partitions from the administrator's setting").hasSize(3);
             assertThat(machine.run("tail -n 1 /etc/millrace/logback.xml")).isEqualTo("<!-- next -->\n");
 
             machine.run("apt remove -y millrace");
-            assertThat(machine.call("ps -C java").exitCode()).as("nothing runs").isEqualTo(1);
+            assertThat(machine.call("ps -C java").exitCode()).as("no node is running").isEqualTo(1);
             assertThat(machine.run("cat /etc/millrace/millrace.properties")).contains("num.partitions=3\n");
             assertThat(machine.run("ls /var/lib/millrace")).isNotEmpty();
             assertThat(machine.call("ls /usr/share/millrace /usr/bin/millrace /usr/lib/systemd/system/millrace.service").output().lines()).hasSize(3)
@@ -113,7 +116,7 @@ class DebianPackageIT {
 
     @Test
     void thePackageCarriesTheLicensesOfWhatItContains() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "the package is not built: there is no dpkg-deb");
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "the package is not built: dpkg-deb is not installed");
         List<String> extract = List.of("dpkg-deb", "--extract", build().toString(), folder.toString());
         Result extracted = Result.of(Duration.ofMinutes(2), extract, Map.of());
         assertThat(extracted.exitCode()).as(extracted.output()).isZero();
@@ -125,7 +128,7 @@ class DebianPackageIT {
             Path assembled = Millrace.home().resolve(name);
             assertThat(folder.resolve("usr/share/millrace").resolve(name)).hasSameBinaryContentAs(assembled);
             assertThat(doc.resolve(name)).hasSameBinaryContentAs(assembled);
-            // Debian's policy has packages refer to the system's copy of the Apache License.
+            // Debian's policy requires packages to refer to the system's copy of the Apache License.
             if (!name.equals("LICENSE")) {
                 assertThat(copyright.contains(Files.readString(assembled))).as("copyright contains " + name).isTrue();
             }

@@ -12,7 +12,7 @@ import java.util.Map;
 /** The distribution of an earlier commit, built once from the repository's history. */
 final class EarlierRelease {
 
-    /** Names a built distribution to take instead, for sources without their history. */
+    /** Names a built distribution to use instead, for a checkout without Git history. */
     private static final String PROPERTY = "millrace.earlier.home";
     private static final Path PROJECT = Path.of("..", "..", "..").toAbsolutePath().normalize();
 

@@ -12,23 +12,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Hosts on this machine that reach each other and this one by cables which can be pulled: network namespaces on a bridge, with addresses that are nobody's
- * (RFC 5737) and no way out. Needs root and iproute2.
+ * Simulated hosts on this machine, with links that can be taken down: network namespaces on a bridge, with
+ * documentation addresses (RFC 5737) and no route to the outside. Needs root and iproute2.
  */
 final class HostNetwork implements AutoCloseable {
 
-    /** One of them. What runs there has {@link #command} before it. */
+    /** One host. Prefix a command with {@link #command} to run it there. */
     record Host(String name, String cable, String address) {
 
         List<String> command() {
-            // Not "ip netns exec", which would keep each disk mounted that is so now.
+            // Not "ip netns exec", which would keep every currently mounted disk mounted.
             return List.of("nsenter", "--net=/run/netns/" + name);
         }
     }
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String NETWORK = "198.51.100.";
-    /** Nobody has it. */
+    /** A MAC address that no interface has. */
     private static final String NO_CARD = "02:00:00:00:00:00";
 
     private final String bridge;
@@ -38,18 +38,18 @@ final class HostNetwork implements AutoCloseable {
         this.bridge = bridge;
     }
 
-    /** Where it cannot be made, the test of what is said is skipped with the reason. */
+    /** Skips the test, naming {@code tested} and the reason, if the network cannot be created. */
     static HostNetwork create(int hosts, String tested) throws InterruptedException, SocketException {
-        assumeTrue("root".equals(System.getProperty("user.name")), tested + " is not tested: a network of its own needs root");
+        assumeTrue("root".equals(System.getProperty("user.name")), tested + " is not tested: a private network needs root");
         List<String> taken = NetworkInterface.networkInterfaces().filter(card -> card.inetAddresses().anyMatch(address -> address.getHostAddress().startsWith(NETWORK)))
                 .map(NetworkInterface::getName).toList();
-        assumeTrue(taken.isEmpty(), () -> tested + " is not tested: this machine has an address in the network " + NETWORK + "0 itself, on " + taken
-                + "; one named mr...b was left by a killed run of this test, and goes with: ip link delete NAME");
-        // A name of an interface has 15 letters at most.
+        assumeTrue(taken.isEmpty(), () -> tested + " is not tested: this machine already has an address in the network " + NETWORK + "0, on " + taken
+                + "; an interface named mr...b was left by a killed run of this test; remove it with: ip link delete NAME");
+        // Interface names have at most 15 characters.
         String prefix = "mr" + ProcessHandle.current().pid() % 10_000_000;
         HostNetwork network = new HostNetwork(prefix + "b");
         assumeTrue(ip("link", "add", network.bridge, "type", "bridge", "forward_delay", "0"),
-                tested + " is not tested: there is no iproute2, or it may make no bridge here");
+                tested + " is not tested: iproute2 is not installed, or may not create a bridge here");
         try {
             must("addr", "add", NETWORK + "1/24", "dev", network.bridge);
             must("link", "set", network.bridge, "up");
@@ -77,7 +77,7 @@ final class HostNetwork implements AutoCloseable {
         return hosts.get(index);
     }
 
-    /** Nobody reaches the host, and it reaches nobody. */
+    /** Takes the host's link down, which cuts it off from the other hosts and from clients. */
     void pull(int index) throws InterruptedException {
         must("link", "set", hosts.get(index).cable(), "down");
     }
@@ -86,7 +86,7 @@ final class HostNetwork implements AutoCloseable {
         must("link", "set", hosts.get(index).cable(), "up");
     }
 
-    /** The other hosts and this one lose what they send to each other. Clients on this machine reach all of them. */
+    /** Drops all packets between this host and the other hosts. Clients on this machine still reach all of them. */
     void separate(int index) throws InterruptedException {
         for (Host other : hosts) {
             if (other != hosts.get(index)) {
@@ -128,7 +128,7 @@ final class HostNetwork implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         for (Host host : hosts) {
-            // Its cable goes with it.
+            // This also deletes the host's link.
             ip("netns", "del", host.name());
         }
         ip("link", "del", bridge);

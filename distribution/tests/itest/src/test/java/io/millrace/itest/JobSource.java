@@ -11,15 +11,15 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** A stream job as its author writes it, without a build tool. */
+/** Compiles a stream job from source, without a build tool. */
 final class JobSource {
 
     private JobSource() {}
 
     /**
-     * Compiles it with what the distribution has.
+     * Compiles the job against the distribution's jars.
      *
-     * @param text of one class, in no package
+     * @param text the source of one class in the default package
      * @return the plugin, {@code NAME-1.0.0.jar} with the class's name in lower case
      */
     static Path compile(Path folder, String className, String text) throws IOException {

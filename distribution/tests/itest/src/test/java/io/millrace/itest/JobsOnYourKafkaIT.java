@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes on an Apache Kafka broker divide a job. One of them is paused until the other one does all, and then finds that it is late. */
+/**
+ * Two nodes on an Apache Kafka broker split a job. One is suspended until the other has taken over all tasks, and then
+ * resumes with a stale assignment.
+ */
 @Tag(Suite.COMPAT)
 class JobsOnYourKafkaIT {
 
@@ -39,19 +42,19 @@ class JobsOnYourKafkaIT {
                 first.send("POST", "/jobs", "{\"name\": \"divided\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\"}}".formatted(Measured.PROGRAM, PROGRAM));
                 SpreadEvents events = new SpreadEvents(kafka.bootstrap());
                 try (events) {
-                    second.await("both nodes to have a half", LIMIT, () -> tasks(second).equals(List.of(3, 3)));
+                    second.await("both nodes to have half of the tasks", LIMIT, () -> tasks(second).equals(List.of(3, 3)));
                     first.signal("STOP");
-                    second.await("the other node to have all", LIMIT, () -> tasks(second).equals(List.of(SpreadEvents.PARTITIONS)));
+                    second.await("the other node to have all tasks", LIMIT, () -> tasks(second).equals(List.of(SpreadEvents.PARTITIONS)));
                     first.signal("CONT");
-                    second.await("both nodes to have a half again", LIMIT, () -> tasks(second).equals(List.of(3, 3)));
+                    second.await("both nodes to have half of the tasks again", LIMIT, () -> tasks(second).equals(List.of(3, 3)));
                 }
                 second.await("all events to be counted", LIMIT, () -> events.counted(PROGRAM).equals(events.sent()));
-                System.out.printf("on Kafka, longest silence of each partition's results: %s ms%n", events.silences(PROGRAM));
+                System.out.printf("on Kafka, longest gap in each partition's results: %s ms%n", events.silences(PROGRAM));
             }
         }
     }
 
-    /** Of each node that has some. */
+    /** Returns the task count of each node that has tasks. */
     private static List<Integer> tasks(Millrace node) {
         try {
             JsonNode job = node.get("/jobs/divided");

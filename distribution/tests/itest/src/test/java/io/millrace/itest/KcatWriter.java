@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Has kcat, and with it librdkafka, write {@code 0, 1, ...} to the first partition of a topic, idempotently, until told to stop. */
+/** Uses kcat (librdkafka) to produce {@code 0, 1, ...} idempotently to a topic's first partition until stopped. */
 final class KcatWriter implements AutoCloseable {
 
     private static final long PACE_NANOS = 2_000_000;
@@ -28,16 +28,16 @@ final class KcatWriter implements AutoCloseable {
         this.written = CompletableFuture.supplyAsync(this::write, Thread.ofPlatform().name("writer kcat")::start);
     }
 
-    /** @return empty where kcat is not installed */
+    /** Starts the writer, or returns empty if kcat is not installed. */
     static Optional<KcatWriter> start(String bootstrap, String topic) throws IOException {
         Path output = Files.createTempFile("millrace-kcat-", ".out");
-        // Without -E it ends when all nodes are down.
+        // Without -E, kcat exits when all nodes are down.
         ProcessBuilder command = new ProcessBuilder("kcat", "-P", "-E", "-b", bootstrap, "-t", topic, "-p", "0", "-X", "enable.idempotence=true",
                 "-X", "socket.timeout.ms=5000", "-X", "reconnect.backoff.max.ms=1000").redirectErrorStream(true).redirectOutput(output.toFile());
         try {
             return Optional.of(new KcatWriter(command.start(), output));
         } catch (IOException notInstalled) {
-            System.out.println("SKIPPED kcat is no part of the load: " + notInstalled.getMessage());
+            System.out.println("SKIPPED kcat is not part of the load: " + notInstalled.getMessage());
             Files.delete(output);
             return Optional.empty();
         }
@@ -57,7 +57,7 @@ final class KcatWriter implements AutoCloseable {
         }
     }
 
-    /** Ends writing and waits for what is under way. @return how many records there were, all of them acknowledged */
+    /** Stops writing and waits for in-flight records. Returns the number of records, all of them acknowledged. */
     int stop() throws IOException, InterruptedException {
         stopped = true;
         boolean ended = kcat.waitFor(2, TimeUnit.MINUTES);

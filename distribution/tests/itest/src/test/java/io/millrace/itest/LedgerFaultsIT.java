@@ -27,10 +27,13 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Databases to which random transactions write, and whose tables others change meanwhile, are copied by captures and by JDBC sources, while the node and the server are
- * killed, plugins are updated, and connections are cut. In the end each copy is equal, by the server's own word. {@code -Dseed=} repeats a run,
- * {@code -Dmillrace.ledger.seeds=} says how many databases there are, of which {@code -Dmillrace.ledger.lanes=} are there at once.
- * {@code -Dmillrace.ledger.server=/usr/lib/postgresql/15} takes the programs of another PostgreSQL than the embedded one.
+ * Copies databases with CDC connectors and JDBC sources under random transactions and schema changes, while the node
+ * and the server are killed, plugins are updated and connections are reset. In the end the server must find each copy
+ * equal to its source.
+ *
+ * <p>{@code -Dseed=} repeats a run. {@code -Dmillrace.ledger.seeds=} sets the number of databases, and
+ * {@code -Dmillrace.ledger.lanes=} how many run concurrently. {@code -Dmillrace.ledger.server=/usr/lib/postgresql/15}
+ * uses that PostgreSQL installation instead of the embedded one.
  */
 @Tag(Suite.FAULTS)
 class LedgerFaultsIT {
@@ -39,10 +42,10 @@ class LedgerFaultsIT {
     private static final int LANES = Integer.getInteger("millrace.ledger.lanes", 2);
     private static final int FAULTS = Integer.getInteger("millrace.ledger.faults", 3);
     private static final int EVOLUTIONS = Integer.getInteger("millrace.ledger.evolutions", 4);
-    /** Without anything getting nearer to its end; how long it all takes is up to the machine. */
+    /** The maximum time without progress. The total time depends on the machine and is not limited. */
     private static final Duration LIMIT = Duration.ofSeconds(Integer.getInteger("millrace.ledger.limit", 90));
 
-    /** How long an update is looked at before it counts as healthy. */
+    /** Shortens the time for which a plugin update is monitored before it counts as healthy. */
     private static final List<String> BRIEFLY_WATCHED = List.of("--set", "connect.update.watch.ms=500");
 
     private enum Fault { NODE_KILLED, SERVER_KILLED, CONNECTIONS_CUT, SESSIONS_ENDED, SOURCES_UPDATED, SINKS_UPDATED }
@@ -124,7 +127,7 @@ class LedgerFaultsIT {
         }
     }
 
-    /** @return what stays different */
+    /** Waits until the copy is equal or stops changing, and returns the remaining differences. */
     private static String settled(LedgerLane lane) {
         String differences = lane.differences();
         long moved = System.nanoTime();
@@ -169,9 +172,10 @@ class LedgerFaultsIT {
             millrace.sendFile("PUT", "/plugins/" + plugin + "?filename=" + plugin + ".jar", file);
             System.out.printf("updated in %d s%n", Duration.ofNanos(System.nanoTime() - begin).toSeconds());
         } catch (HttpTimeoutException e) {
-            throw new AssertionError("the update of " + plugin + " does not end:\n" + millrace.output(), e);
+            throw new AssertionError("the update of " + plugin + " did not finish:\n" + millrace.output(), e);
         } catch (IOException refused) {
-            // Connectors may still suffer from the fault before. The former version goes on then, and must lose nothing either.
+            // Connectors may still be failing from the previous fault. The old version then keeps running, and must
+            // not lose data either.
             System.out.println(refused.getMessage());
         }
     }

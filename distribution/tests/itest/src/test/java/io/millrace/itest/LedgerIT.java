@@ -27,9 +27,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Money moves between accounts in concurrent transactions on PostgreSQL, and goes through the JDBC source and sink into a SQLite file, while the node is killed again and
- * again. In the end both databases are equal: entries, which are only ever inserted, were written once each. {@code -Dmillrace.ledger.target=jdbc:mariadb://...} takes another
- * database, whose driver must be on the class path; {@code -Dmillrace.ledger.kills=} and {@code -Dseed=} say how often and how.
+ * Transfers money between accounts in concurrent PostgreSQL transactions, and copies the tables through the JDBC source
+ * and sink into a SQLite file while the node is killed repeatedly. In the end both databases must be equal, and each
+ * row of the insert-only entries table must have been written exactly once.
+ *
+ * <p>{@code -Dmillrace.ledger.target=jdbc:mariadb://...} selects another target, whose driver must be on the class
+ * path. {@code -Dmillrace.ledger.kills=} sets the number of kills, and {@code -Dseed=} repeats a run.
  */
 @Tag(Suite.FAULTS)
 class LedgerIT {
@@ -82,7 +85,7 @@ class LedgerIT {
             List<String> balances = rows(source, BALANCES);
             millrace.await("all entries in the copy", LIMIT, () -> count(copy) >= entries.size() && balances.equals(rows(copy, BALANCES)));
             List<String> copied = rows(copy, ENTRIES);
-            assertThat(copied).as("entries that are there twice").doesNotHaveDuplicates();
+            assertThat(copied).as("duplicate entries").doesNotHaveDuplicates();
             assertThat(copied).isEqualTo(entries);
             System.out.printf("%d entries in %d accounts are equal after %d kills%n", entries.size(), ACCOUNTS, KILLS);
         } finally {
@@ -101,7 +104,7 @@ class LedgerIT {
             while (!enough) {
                 int from = 1 + random.nextInt(ACCOUNTS - 1);
                 int amount = random.nextInt(100);
-                // In the order of their numbers, so that no two wait for each other.
+                // Lock the accounts in ascending order to avoid deadlocks.
                 for (int account : new int[] {from, from + 1 + random.nextInt(ACCOUNTS - from)}) {
                     int signed = account == from ? -amount : amount;
                     String note = random.nextInt(5) == 0 ? null : "ü '\"\\ " + Integer.toString(random.nextInt(), 36).repeat(1 + random.nextInt(20));
@@ -147,7 +150,7 @@ class LedgerIT {
         }
     }
 
-    /** The jar that the test itself reads the copy with. */
+    /** Returns the driver jar that the test itself uses to read the copy. */
     static Path driver(String target) throws SQLException, URISyntaxException {
         return Path.of(DriverManager.getDriver(target).getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
     }
@@ -157,12 +160,12 @@ class LedgerIT {
             row.next();
             return row.getInt(1);
         } catch (SQLException _) {
-            // The sink has not made it yet.
+            // The sink has not created the table yet.
             return 0;
         }
     }
 
-    /** With numbers as they are written without zeros at the end, which not every database keeps. */
+    /** Strips trailing zeros from numbers, because not every database keeps them. */
     private static List<String> rows(Connection connection, String sql) {
         List<String> rows = new ArrayList<>();
         try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(sql)) {

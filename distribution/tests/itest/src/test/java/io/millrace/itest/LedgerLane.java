@@ -14,11 +14,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
-/** One seed's database, those who write to it, and its copy, which a capture and a JDBC source with their sinks keep up to date. */
+/**
+ * One seed's database, its writer threads, and its copy. A CDC connector and JDBC sources keep the copy up to date
+ * through JDBC sinks.
+ */
 final class LedgerLane {
 
     private static final int WRITERS = 3;
-    /** What those who write to a database that others change, and that is killed, have to expect: a key that is taken, a deadlock, a table that is another one by now. */
+    /** SQL states that concurrent writers must expect: a duplicate key, a deadlock, or a table that was altered. */
     private static final Set<String> EXPECTED = Set.of("23505", "23502", "40P01", "42703", "42P01", "42804", "55P03", "0A000");
 
     private final long seed;
@@ -29,7 +32,7 @@ final class LedgerLane {
     private final List<String> changes = new ArrayList<>();
     private volatile boolean enough;
 
-    /** @param port of the server that has both databases */
+    /** @param port the port of the server that has both databases */
     LedgerLane(long seed, int port) {
         this.seed = seed;
         this.port = port;
@@ -67,12 +70,12 @@ final class LedgerLane {
                         "CREATE TABLE entries (id bigserial PRIMARY KEY, account int NOT NULL, amount numeric(12, 2) NOT NULL, raw bytea, note text)");
             }
             execute(source, "CREATE INDEX ON accounts (changed, id)", "INSERT INTO accounts SELECT n, 1000 FROM generate_series(1, 20) n");
-            // Without a key, so that an entry that came twice would be there twice.
+            // No primary key, so that an entry that is delivered twice shows up as a duplicate.
             execute(copy, "CREATE SCHEMA polled", "CREATE TABLE polled.accounts (LIKE accounts INCLUDING ALL)", "CREATE TABLE polled.entries (LIKE entries)");
         }
     }
 
-    /** @param entrance a port that leads to the server */
+    /** @param serverPort the port through which the connectors reach the server */
     void connectors(Millrace millrace, int entrance) throws IOException, InterruptedException {
         boolean schemas = seed % 2 == 0;
         String json = """
@@ -104,7 +107,7 @@ final class LedgerLane {
             threads.add(Thread.ofPlatform().name("writer " + seed + "." + i).start(() -> repeat(connection -> transaction(connection, random))));
         }
         Random random = new Random(seed * 31 + WRITERS);
-        threads.add(Thread.ofPlatform().name("changes of tables " + seed).start(() -> repeat(connection -> {
+        threads.add(Thread.ofPlatform().name("schema changes " + seed).start(() -> repeat(connection -> {
             if (changes.size() < evolutions) {
                 changes.add(tables.evolve(connection, random, 3 * seed + changes.size()));
             }
@@ -136,7 +139,7 @@ final class LedgerLane {
                     }
                 }
             } catch (SQLException _) {
-                // The server is away, or has ended the session.
+                // The server is down or has terminated the session.
                 Pause.aMoment();
             }
         }
@@ -179,7 +182,7 @@ final class LedgerLane {
         return changes;
     }
 
-    /** What is not equal yet, for people; empty if all is. */
+    /** Returns a readable description of the current differences, or an empty string if there are none. */
     String differences() {
         try (Connection source = connect(name()); Connection copy = connect(name() + "_copy")) {
             List<String> differences = new ArrayList<>(failures);

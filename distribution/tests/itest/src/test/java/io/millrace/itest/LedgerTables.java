@@ -13,13 +13,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Tables with columns of random types, statements that change their rows, and others that change the tables. A statement that was made before a table was changed may
- * be refused. Thread-safe.
+ * Generates tables with columns of random types, DML statements and schema changes. A statement that was generated
+ * before a schema change may be rejected. Thread-safe.
  */
 final class LedgerTables {
 
     private static final int KEYS = 60;
-    /** What a column of one type may become without a loss. */
+    /** Lossless type conversions. */
     private static final Map<String, String> WIDER = Map.of("smallint", "integer", "integer", "bigint", "bigint", "numeric", "character varying(5)", "text", "real", "double precision",
             "numeric(12,2)", "numeric");
 
@@ -54,7 +54,7 @@ final class LedgerTables {
         };
     }
 
-    /** @return statements for the database and its copy */
+    /** Returns the statements that create the tables, in both the database and its copy. */
     synchronized List<String> create(Random random) {
         List<String> statements = new ArrayList<>(LedgerValues.OWN_TYPES);
         for (int i = 0; i < 3; i++) {
@@ -89,7 +89,7 @@ final class LedgerTables {
         return tables.get(LedgerValues.any(random, names()));
     }
 
-    /** A statement that changes rows of one table. */
+    /** Returns a statement that changes rows of one table. */
     String change(Random random) {
         Table table = any(random);
         int kind = random.nextInt(100);
@@ -121,10 +121,10 @@ final class LedgerTables {
     }
 
     /**
-     * Changes a table, or makes one that has rows already. Only one thread may do so.
+     * Alters a table, or creates one that already has rows. Only one thread may call this.
      *
-     * @param kind one of six
-     * @return what was done
+     * @param kind selects one of six kinds of change
+     * @return a description of the change
      */
     String evolve(Connection database, Random random, long kind) throws SQLException {
         Table table = any(random);

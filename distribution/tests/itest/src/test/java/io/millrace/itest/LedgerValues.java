@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Types of columns, and values that rows have in them: the usual, those at the edges, and large ones, which the server keeps apart from their row. */
+/** Column types and their values: typical ones, edge cases, and large ones that PostgreSQL moves to TOAST storage. */
 final class LedgerValues {
 
-    /** Types that a sink makes columns for by itself. */
+    /** Types for which a sink creates columns automatically. */
     private static final Map<String, List<String>> PLAIN = new LinkedHashMap<>();
-    /** Types whose columns have to be there. */
+    /** Types whose columns must already exist in the target. */
     private static final Map<String, List<String>> OTHERS = new LinkedHashMap<>();
     private static final int LARGE = 8;
 
@@ -25,7 +25,7 @@ final class LedgerValues {
         PLAIN.put("boolean", List.of("t", "f"));
         PLAIN.put("text", List.of("", "ü€😀\n\t", "NULL", "a\"b\\c'd"));
         PLAIN.put("character varying(5)", List.of("", "abcde"));
-        // As JSON without a schema it is a text like any other.
+        // In schemaless JSON, bytea cannot be distinguished from a string.
         OTHERS.put("bytea", List.of("\\x", "\\x00ff0102"));
         PLAIN.put("date", List.of("2026-03-01", "1500-02-28"));
         PLAIN.put("timestamp with time zone", List.of("2026-03-01 10:11:12.123456+02", "1969-12-31 23:59:59.999999+00"));
@@ -52,7 +52,7 @@ final class LedgerValues {
         OTHERS.put("ledger_address", List.of("(\"Main Street 1\",12345)", "(,)"));
     }
 
-    /** What a database needs for them. */
+    /** Creates the user-defined types among them. */
     static final List<String> OWN_TYPES = List.of("CREATE TYPE ledger_mood AS ENUM ('so so', 'Ok')", "CREATE TYPE ledger_address AS (street text, zip int)");
 
     private LedgerValues() {}
@@ -69,7 +69,7 @@ final class LedgerValues {
         return PLAIN.containsKey(type);
     }
 
-    /** An expression. */
+    /** Returns an SQL expression for a random value of the type. */
     static String value(Random random, String type) {
         if (random.nextInt(6) == 0) {
             return "NULL";

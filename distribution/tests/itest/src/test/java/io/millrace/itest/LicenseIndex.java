@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A distribution's list of third-party libraries. The head of that file describes its format. */
+/** A distribution's list of third-party libraries. The header of that file describes its format. */
 record LicenseIndex(List<Entry> entries) {
 
     static final String FILE = "licenses/THIRD-PARTY.txt";
@@ -36,7 +36,7 @@ record LicenseIndex(List<Entry> entries) {
                 .toList());
     }
 
-    /** The files that every form of the distribution must carry, relative to it. */
+    /** Returns the relative paths of the files that every form of the distribution must include. */
     static List<String> licenseFiles(Path home) throws IOException {
         List<String> names = new ArrayList<>(List.of("LICENSE", "NOTICE"));
         try (Stream<Path> files = Files.list(home.resolve("licenses"))) {

@@ -17,9 +17,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random transactions on a MariaDB are captured into a PostgreSQL, and from there into a SQLite file and another database of the MariaDB, while the node and the MariaDB
- * are killed and connections are cut. In the end all four are equal. {@code -Dmillrace.ledger.mixed=N} sets the number of faults; {@code -Dseed=} repeats a run.
- * Debezium's connector comes from the user's Maven repository, as docs/capture.md says.
+ * Captures random MariaDB transactions into PostgreSQL, and from there into a SQLite file and a second MariaDB
+ * database, while the node and MariaDB are killed and connections are reset. In the end all four must be equal.
+ * {@code -Dmillrace.ledger.mixed=N} sets the number of faults, and {@code -Dseed=} repeats a run. Debezium's connector
+ * comes from the user's Maven repository, as docs/capture.md describes.
  */
 @Tag(Suite.FAULTS)
 class MixedLedgerIT {

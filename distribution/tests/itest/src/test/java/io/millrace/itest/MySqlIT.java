@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A table with every type of MySQL is copied by a capture and by the JDBC source, on a real server, which compares the copies itself. */
+/**
+ * Copies a table with every MySQL type through the CDC connector and through the JDBC source, on a real server. The
+ * server itself compares the copies.
+ */
 @Tag(Suite.COMPAT)
 class MySqlIT {
 
@@ -43,15 +46,15 @@ class MySqlIT {
                 millrace.sendFile("POST", "/plugins?filename=debezium-connector-mysql-plugin.tar.gz", Path.of("target", "plugins", "debezium-connector-mysql-plugin.tar.gz"));
                 whatTheServerLacksIsNamed(server, millrace);
                 create(millrace, server);
-                millrace.await("the rows by the capture", LIMIT, () -> differences(server, "captured").isEmpty());
-                millrace.await("the rows by the JDBC source", LIMIT, () -> differences(server, "polled").isEmpty());
+                millrace.await("the rows from the CDC connector", LIMIT, () -> differences(server, "captured").isEmpty());
+                millrace.await("the rows from the JDBC source", LIMIT, () -> differences(server, "polled").isEmpty());
                 server.run("UPDATE shop.types SET tiny = 5, txt = 'short', dtm = now(6) WHERE id = 1", "DELETE FROM shop.types WHERE id = 2", "UPDATE shop.types SET id = 20 WHERE id = 3",
                         "INSERT INTO shop.types (tiny) VALUES (9)");
-                millrace.await("the changes by the capture", LIMIT, () -> differences(server, "captured").isEmpty());
-                millrace.await("the new row by the JDBC source", LIMIT, () -> !server.column("SELECT id FROM polled.types WHERE tiny = 9").isEmpty());
+                millrace.await("the changes from the CDC connector", LIMIT, () -> differences(server, "captured").isEmpty());
+                millrace.await("the new row from the JDBC source", LIMIT, () -> !server.column("SELECT id FROM polled.types WHERE tiny = 9").isEmpty());
                 server.run("DELETE FROM captured.types");
                 millrace.send("POST", "/connectors/capture/signals?type=execute-snapshot", null);
-                millrace.await("the rows that were asked for", LIMIT, () -> differences(server, "captured").isEmpty());
+                millrace.await("the rows of the requested snapshot", LIMIT, () -> differences(server, "captured").isEmpty());
                 rowsThatAreDeletedWhileTheFirstReadingIsInterruptedAreToldOf(server, millrace);
             }
         }
@@ -66,8 +69,9 @@ class MySqlIT {
         millrace.send("PUT", "/connectors/to-many/config", sink(server, "captured", "cut.shop.many", "many"));
         millrace.await("the first row", LIMIT, () -> !server.column("SELECT id FROM captured.many WHERE id = 1").isEmpty());
         millrace.send("PUT", "/connectors/cut/stop", null);
-        assertThat(millrace.send("GET", "/connectors/cut/offsets", null).toString()).as("the position of a reading that is not complete").contains("INITIAL");
-        // It fails if the reading has left its transaction open. The server's own list of those, innodb_trx, is of no use: it stays as it is while somebody asks often.
+        assertThat(millrace.send("GET", "/connectors/cut/offsets", null).toString()).as("the offset of an incomplete snapshot").contains("INITIAL");
+        // ALTER TABLE fails if the snapshot left its transaction open. innodb_trx cannot show that: the server does not
+        // refresh it while it is polled frequently.
         server.run("DELETE FROM shop.many WHERE id = 1", "SET lock_wait_timeout = 60", "ALTER TABLE shop.many MODIFY id bigint");
         millrace.send("PUT", "/connectors/cut/config", config);
         millrace.send("PUT", "/connectors/cut/resume", null);
@@ -108,7 +112,7 @@ class MySqlIT {
                  "delete.enabled": "true"}""".formatted(login(server), database, topic, database, table);
     }
 
-    /** Columns that differ, by the server's own word; {@code rows} if one of the tables has more of them. */
+    /** Returns the columns that differ according to the server, and {@code rows} if the row counts differ. */
     private static List<String> differences(MySqlServer server, String copy) {
         List<String> differences = new ArrayList<>(server.column("SELECT 'rows' FROM (SELECT count(*) n FROM shop.types) a, (SELECT count(*) n FROM " + copy + ".types) b WHERE a.n <> b.n"));
         for (String column : server.column("SELECT column_name FROM information_schema.columns WHERE table_schema = 'shop' AND table_name = 'types' ORDER BY ordinal_position")) {

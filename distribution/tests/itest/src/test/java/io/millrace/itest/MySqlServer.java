@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A MySQL with a data folder and a port of its own, of the programs on {@code PATH} or in the folder {@code -Dmysql.home=}; or a MariaDB. */
+/**
+ * A MySQL or MariaDB server with its own data directory and port. MySQL is taken from the {@code PATH} or from the
+ * directory {@code -Dmysql.home=}.
+ */
 final class MySqlServer implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -39,10 +42,10 @@ final class MySqlServer implements AutoCloseable {
         this.port = port;
     }
 
-    /** Skips the test where there is none. */
+    /** Starts MySQL, or skips the test if it is not installed. */
     static MySqlServer start(Path folder) throws IOException, InterruptedException {
         Optional<Path> program = program();
-        assumeTrue(program.isPresent(), "there is no MySQL server on PATH (conda-forge's package mysql-server), nor in the folder that -Dmysql.home names");
+        assumeTrue(program.isPresent(), "no MySQL server was found on the PATH or in -Dmysql.home; install conda-forge's package mysql-server");
         String server = program.get().toString();
         Path data = folder.resolve("mysql");
         Path log = folder.resolve("mysql.log");
@@ -55,7 +58,7 @@ final class MySqlServer implements AutoCloseable {
         return new MySqlServer("mysql", line, log, port).launch();
     }
 
-    /** Debian's MariaDB, with a log that is as durable as its tables. Skips the test where there is none. */
+    /** Starts Debian's MariaDB with a binlog that is as durable as the tables, or skips the test if it is missing. */
     static MySqlServer startMariaDb(Path folder) throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(MARIADB), "MariaDB is not installed (Debian's package mariadb-server)");
         Path data = folder.resolve("mariadb");
@@ -73,20 +76,20 @@ final class MySqlServer implements AutoCloseable {
         while (!answers()) {
             if (System.nanoTime() > end || !process.isAlive()) {
                 process.destroyForcibly();
-                throw new AssertionError(kind + " does not start: " + Files.readString(log));
+                throw new AssertionError(kind + " failed to start: " + Files.readString(log));
             }
             Pause.aMoment();
         }
         return this;
     }
 
-    /** Ends it by SIGKILL, and starts it again. */
+    /** Kills the server with SIGKILL and restarts it. */
     void crash() throws IOException, InterruptedException {
         process.destroyForcibly().waitFor();
         launch();
     }
 
-    /** What Debian calls {@code mysqld} is MariaDB. */
+    /** Checks the version, because Debian's {@code mysqld} is MariaDB. */
     private static Optional<Path> program() {
         String home = System.getProperty("mysql.home");
         return (home == null ? Arrays.stream(System.getenv("PATH").split(File.pathSeparator)).map(Path::of) : Stream.of(Path.of(home, "bin")))
@@ -114,7 +117,7 @@ final class MySqlServer implements AutoCloseable {
         }
     }
 
-    /** Host and port. */
+    /** Returns {@code host:port}. */
     String address() {
         return "127.0.0.1:" + port;
     }
@@ -131,7 +134,7 @@ final class MySqlServer implements AutoCloseable {
         }
     }
 
-    /** The first column of all rows. */
+    /** Returns the first column of all rows. */
     List<String> column(String query) {
         try (Connection connection = connect(); Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(query)) {
             List<String> values = new ArrayList<>();

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every type in a real server's own list, with extreme values. The records of the first snapshot, of the log and of a later snapshot must be equal, and the server
- * itself compares the table with the copy that the sink writes.
+ * Tests every type that a real server lists, with extreme values. The records from the initial snapshot, the binlog
+ * and a later snapshot must be equal. The server itself compares the table with the copy that the sink writes.
  */
 @Tag(Suite.COMPAT)
 class MySqlTypesIT {
@@ -71,7 +71,7 @@ class MySqlTypesIT {
                     for (int i = 0; i < samples.size(); i++) {
                         JsonNode expected = comparable(samples.get(i), snapshot.get(row).get("c" + i));
                         String what = samples.get(i).type() + " " + value(samples.get(i), row);
-                        all.assertThat((Object) comparable(samples.get(i), log.get(row).get("c" + i))).as("%s from the log", what).isEqualTo(expected);
+                        all.assertThat((Object) comparable(samples.get(i), log.get(row).get("c" + i))).as("%s from the binlog", what).isEqualTo(expected);
                         all.assertThat((Object) comparable(samples.get(i), again.get(row).get("c" + i))).as("%s from a later snapshot", what).isEqualTo(expected);
                     }
                 }
@@ -80,7 +80,7 @@ class MySqlTypesIT {
         }
     }
 
-    /** The server's help also has synonyms and topics that are no types: what counts is the type of a column that is declared so. */
+    /** The server's help also lists synonyms and other topics, so this declares a column of each and reads its type. */
     private static List<String> listedTypes(MySqlServer server) throws SQLException {
         server.run("CREATE DATABASE listed");
         List<String> names = server.column(LISTED).stream().flatMap(name -> Stream.of("", "(2)", "('a')").map(name::concat)).toList();
@@ -101,7 +101,7 @@ class MySqlTypesIT {
         return server.column("SELECT DISTINCT data_type FROM information_schema.columns WHERE table_schema = '" + database + "'");
     }
 
-    /** MySQL stores JSON in a binary form; Debezium prints the log's without spaces, and its doubles without an exponent. */
+    /** MySQL stores JSON in binary form. Debezium prints binlog values without spaces, and doubles without exponent. */
     private static JsonNode comparable(Sample sample, JsonNode value) throws IOException {
         if (!sample.type().equals("JSON") || !value.isTextual()) {
             return value;

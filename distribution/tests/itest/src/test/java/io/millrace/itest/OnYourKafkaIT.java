@@ -45,7 +45,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On an Apache Kafka broker, Millrace takes the place of a stock Kafka Connect worker with that one's own file, and gives it back. */
+/**
+ * On an Apache Kafka broker, Millrace replaces a stock Kafka Connect worker, using that worker's properties file, and
+ * is replaced by it again.
+ */
 @Tag(Suite.COMPAT)
 class OnYourKafkaIT {
 
@@ -123,15 +126,15 @@ class OnYourKafkaIT {
         }
     }
 
-    /** Whoever has the connectors delivers what is new. */
+    /** Waits until the current owner of the connectors delivers new records. */
     private static void awaitGrowth(Path delivered, TopicTail captured) {
         int lines = lines(delivered).size();
         int rows = captured.size();
-        await("the sink goes on after " + lines + " lines", () -> lines(delivered).size() > lines + 50);
-        await("the capture goes on after " + rows + " rows", () -> captured.size() > rows + 50);
+        await("the sink continues after " + lines + " lines", () -> lines(delivered).size() > lines + 50);
+        await("the CDC connector continues after " + rows + " rows", () -> captured.size() > rows + 50);
     }
 
-    /** {@code -Dmillrace.changes=} sets how often the connectors go there and back. */
+    /** {@code -Dmillrace.changes=} sets how often the connectors move to Millrace and back. */
     @Test
     void connectorsGoOnAtTheirOffsetsThereAndBack() throws Exception {
         Path source = folder.resolve("source.txt");
@@ -149,8 +152,8 @@ class OnYourKafkaIT {
                         "plugin.discovery=service_load\noffset.flush.interval.ms=1000");
                 try (worker) {
                     putAll(worker, source, delivered, postgres.port());
-                    // Rows that are there before are read in a snapshot, which Debezium begins anew if it is stopped meanwhile.
-                    await("the capture follows the database", () -> follows(database));
+                    // Existing rows are read in a snapshot, which Debezium restarts if it is interrupted.
+                    await("the CDC connector is streaming", () -> follows(database));
                     load.start();
                     awaitGrowth(delivered, captured);
                 }
@@ -219,16 +222,16 @@ class OnYourKafkaIT {
             admin.createTopics(List.of(new NewTopic("customers", 1, (short) 1))).all().get();
             producer.send(new ProducerRecord<>("customers", "ada", "London")).get();
             try (Millrace millrace = Millrace.fork(folder.resolve("data"), "start", "--kafka", kafka.bootstrap(), "--set", "config.storage.topic=customers")) {
-                millrace.await("the policy is complained of", LIMIT, () -> answer(millrace).contains("customers (config.storage.topic) has cleanup.policy=delete"));
+                millrace.await("the cleanup policy to be reported", LIMIT, () -> answer(millrace).contains("customers (config.storage.topic) has cleanup.policy=delete"));
                 ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "customers");
                 admin.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET)))).all().get();
-                millrace.await("the content is complained of", LIMIT, () -> answer(millrace).contains("holds something else, such as key ada at offset 0"));
+                millrace.await("the unexpected content to be reported", LIMIT, () -> answer(millrace).contains("holds something else, such as key ada at offset 0"));
             }
             assertThat(admin.listOffsets(Map.of(customers, OffsetSpec.latest())).partitionResult(customers).get().offset()).isEqualTo(1);
         }
     }
 
-    /** Three nodes. The one that leads is paused, comes back and is stopped, another one is killed. */
+    /** Of three nodes, the leader is suspended, resumed and stopped. Then another node is killed. */
     @Test
     void onlyTheTasksOfANodeThatGoesOrComesMoveAndNoneRunsTwice() throws Exception {
         DiaryConnectors connectors = new DiaryConnectors(folder);
@@ -244,12 +247,12 @@ class OnYourKafkaIT {
                 first.signal("STOP");
                 Places others = Places.await(connectors, second, second, third);
                 others.assertMoved(all, first);
-                second.await("the connector is looked after again", LIMIT, () -> !lastStatus().equals(before) && lastStatus().contains("RUNNING"));
+                second.await("the connector to run on another node", LIMIT, () -> !lastStatus().equals(before) && lastStatus().contains("RUNNING"));
                 String after = lastStatus();
                 first.signal("CONT");
                 Places again = Places.await(connectors, second, first, second, third);
                 again.assertMoved(others, second, third);
-                // Whatever it has to say of the connectors that it led is written by then.
+                // After it has stopped, the old leader cannot write any more connector statuses.
                 first.terminate(LIMIT);
                 assertThat(lastStatus()).isEqualTo(after);
                 Places without = Places.await(connectors, second, second, third);
@@ -264,13 +267,13 @@ class OnYourKafkaIT {
     }
 
     /**
-     * Where each task runs.
+     * The assignment of tasks to workers.
      *
-     * @param starts how often each one has been started
+     * @param starts how often each task has been started
      */
     private record Places(List<String> workers, List<Long> starts) {
 
-        /** @param nodes that are to have all tasks among them */
+        /** @param nodes the nodes that must together run all tasks */
         static Places await(DiaryConnectors connectors, Millrace asked, Millrace... nodes) {
             List<String> workers = new ArrayList<>();
             asked.await("all tasks run on " + nodes.length + " nodes", LIMIT, () -> {
@@ -291,7 +294,7 @@ class OnYourKafkaIT {
             return "RUNNING " + node.url().substring("http://".length());
         }
 
-        /** @param from the only nodes whose tasks may have moved, each with one start */
+        /** @param from the only nodes whose tasks may have moved; a moved task must have started exactly once more */
         void assertMoved(Places before, Millrace... from) {
             Set<String> left = Stream.of(from).map(Places::running).collect(Collectors.toSet());
             for (int task = 0; task < TASKS; task++) {
@@ -302,7 +305,7 @@ class OnYourKafkaIT {
         }
     }
 
-    /** What was said last of the connector that is called reads; empty if nothing was. */
+    /** Returns the last status record of the connector "reads", or an empty string if there is none. */
     private static String lastStatus() {
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", kafka.bootstrap()), new StringDeserializer(), new StringDeserializer())) {
             List<TopicPartition> partitions = consumer.partitionsFor("pauses-status").stream().map(one -> new TopicPartition(one.topic(), one.partition())).toList();

@@ -26,7 +26,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 
-/** What operators do to a cluster of three, and to the directories of its stopped nodes. */
+/** Operator actions on a three-node cluster and on the directories of its stopped nodes. */
 final class OperatorActions implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(180);
@@ -39,7 +39,7 @@ final class OperatorActions implements AutoCloseable {
                 ClientSettings.of(bootstrap, Map.of("default.api.timeout.ms", "10000", "request.timeout.ms", "5000")));
     }
 
-    /** Until every partition has three replicas, all in sync, so that one disk may be lost. */
+    /** Waits until every partition has three replicas, all in sync, so that one disk may be lost. */
     void awaitFullReplication() {
         retry("full replication", () -> {
             Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
@@ -81,7 +81,7 @@ final class OperatorActions implements AutoCloseable {
                 () -> succeeds(() -> admin.unregisterBroker(node).all().get(), BrokerIdNotRegisteredException.class));
     }
 
-    /** @param done the refusal of a request whose purpose is reached already */
+    /** @param alreadyDone the error which means that the request has already taken effect */
     private static boolean succeeds(Callable<?> request, Class<? extends Exception> done) throws Exception {
         try {
             request.call();
@@ -109,7 +109,7 @@ final class OperatorActions implements AutoCloseable {
         throw new AssertionError("waited " + LIMIT + " for " + what, last);
     }
 
-    /** Removes a segment, cuts it short, or flips one of its bits. @return what was done */
+    /** Deletes a segment, truncates it, or flips one of its bits. Returns a description of the damage. */
     static String damage(Path log, Random random) throws IOException {
         List<Path> segments;
         try (Stream<Path> files = Files.list(log)) {
@@ -127,7 +127,7 @@ final class OperatorActions implements AutoCloseable {
             long position = random.nextLong(file.length());
             if (kind == 1) {
                 file.setLength(position);
-                return "cut " + segment + " to " + position + " bytes";
+                return "truncated " + segment + " to " + position + " bytes";
             }
             file.seek(position);
             int value = file.read();

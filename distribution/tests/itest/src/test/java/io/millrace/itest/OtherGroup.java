@@ -17,7 +17,7 @@ import org.apache.kafka.common.requests.SyncGroupResponse;
 /** A group whose one member has an assignment that is not a consumer's, as with Connect workers and schema registries. */
 final class OtherGroup {
 
-    /** The last one that admits a member without a second request. */
+    /** The last JoinGroup version that admits a member without a second request. */
     private static final short VERSION = 3;
     private static final int SESSION_MS = 600_000;
 

@@ -6,10 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A block of code on a page of the documentation.
+ * A code block on a documentation page.
  *
  * @param language empty for commands
- * @param file     what the page calls it in the lines before it, or its class; empty if it has no name
+ * @param file     the file name given in the preceding lines, or derived from the class; empty if there is none
  */
 record PageBlock(int line, String language, String text, String file) {
 

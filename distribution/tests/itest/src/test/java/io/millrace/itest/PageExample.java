@@ -7,22 +7,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a page of the documentation tells people to type.
+ * A command that a documentation page shows.
  *
- * @param command of one or more lines
- * @param printed what follows it on the page, where {@code ...} stands for anything and a time of day for any; null where the page shows commands alone
+ * @param command one or more lines
+ * @param printed the output that the page shows, in which {@code ...} and times of day match anything; null if the
+ *     page shows no output
  */
 record PageExample(String command, String printed) {
 
     private static final String PROMPT = "$ ";
     private static final Pattern ANYTHING = Pattern.compile("\\.\\.\\.|\\d\\d:\\d\\d:\\d\\d\\.\\d+");
 
-    /** Those of all blocks of commands. */
+    /** Returns the examples of all command blocks. */
     static List<PageExample> of(String page) {
         return PageBlock.of(page).stream().filter(PageBlock::isCommands).flatMap(block -> of(block).stream()).toList();
     }
 
-    /** Each command after a prompt, or the whole block if it has none. */
+    /** Returns each command that follows a prompt, or the whole block if it has no prompt. */
     static List<PageExample> of(PageBlock block) {
         if (block.text().lines().noneMatch(line -> line.startsWith(PROMPT))) {
             return List.of(new PageExample(block.text().strip(), null));

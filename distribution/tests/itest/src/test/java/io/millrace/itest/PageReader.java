@@ -19,14 +19,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Somebody who types what pages show: in their order, in one shell for each page. The programs of this machine are there, {@code millrace}, and Kafka's tools. Nodes get ports
- * of their own in the place of the usual ones; {@link #close} ends those that were started.
+ * Runs the commands of documentation pages in order, in one shell per page. The shell has this machine's programs,
+ * {@code millrace} and Kafka's tools. Nodes get free ports instead of the default ones, and {@link #close} kills them.
  */
 final class PageReader implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Pattern STARTED = Pattern.compile("as process (\\d+);");
-    /** The first command that fails ends its block, and not the page: whoever mends it wants to see all that is wrong. */
+    /** A failing command ends its block but not the page, so that one run reports all broken examples. */
     private static final String PREPARED = """
             set -E -o pipefail
             trap '[ -z "$FUNCNAME" ] || return 1' ERR
@@ -40,7 +40,7 @@ final class PageReader implements AutoCloseable {
     private final List<String> faults = new ArrayList<>();
     private int pages;
 
-    /** @param home where this reader's own settings are, and the record of the nodes that he started */
+    /** @param home the directory for this reader's settings and for the list of the nodes that it started */
     PageReader(Path home) throws IOException {
         this.home = home;
         Path commands = Files.createDirectories(home.resolve("commands"));
@@ -66,25 +66,25 @@ final class PageReader implements AutoCloseable {
         }
     }
 
-    /** What a page calls otherwise, such as somebody's server. */
+    /** Replaces text on the page, such as the address of an example server, with its value in this test. */
     PageReader where(String onThePage, String here) {
         places.put(onThePage, here);
         return this;
     }
 
-    /** More of an environment. */
+    /** Adds environment variables. */
     PageReader with(Map<String, String> variables) {
         environment.putAll(variables);
         return this;
     }
 
-    /** Where Kafka clients reach the node that he started. */
+    /** Returns the bootstrap address of the node that the examples started. */
     String bootstrap() {
         return places.get("localhost:9092");
     }
 
     private String here(String text) {
-        // The longest first: one may begin like another.
+        // Longest first, because one text may be a prefix of another.
         String moved = text;
         for (String place : places.keySet().stream().sorted(Comparator.comparingInt(String::length).reversed()).toList()) {
             moved = moved.replace(place, places.get(place));
@@ -93,10 +93,11 @@ final class PageReader implements AutoCloseable {
     }
 
     /**
-     * Types all that a page shows.
+     * Runs all examples of a page.
      *
-     * @param folder    where
-     * @param otherwise what is done in the place of a block, or before it where it ends with a plus, by how the block begins; nothing if it is left out
+     * @param directory the working directory
+     * @param overrides maps the start of a block to a script that runs instead of the block, or before it if the script
+     *     ends with a plus; a script that is only a comment skips the block
      */
     void read(String page, Path folder, Map<String, String> otherwise) throws IOException, InterruptedException {
         Path notes = Files.createDirectories(home.resolve("notes-" + pages++));
@@ -120,7 +121,7 @@ final class PageReader implements AutoCloseable {
                 add(typed, script, notes, page, block, new PageExample("BLOCK='" + file + "'\n" + here(instead.replaceFirst("\\+$", "")), null));
             }
             if (instead == null || instead.endsWith("+")) {
-                assertThat(block.isCommands() || !block.file().isEmpty()).as("%s:%d: a block of %s has a file's name before it, or something that takes it", page, block.line(),
+                assertThat(block.isCommands() || !block.file().isEmpty()).as("%s:%d: a %s block needs a file name before it, or an override", page, block.line(),
                         block.language()).isTrue();
                 if (block.isCommands()) {
                     for (PageExample example : PageExample.of(new PageBlock(block.line(), "", text, ""))) {
@@ -143,9 +144,9 @@ final class PageReader implements AutoCloseable {
         }
     }
 
-    /** All at once, since whoever mends them would else wait for one after the other. */
+    /** Reports all failures at once, so that they can be fixed in one pass. */
     void assertThatAllWasAsShown() {
-        assertThat(faults).as("examples that do not what their pages say").isEmpty();
+        assertThat(faults).as("examples that do not behave as their pages say").isEmpty();
     }
 
     private static void add(List<Typed> typed, StringBuilder script, Path notes, String page, PageBlock block, PageExample example) {
@@ -155,7 +156,7 @@ final class PageReader implements AutoCloseable {
                 .append(" < /dev/null\necho $? > ").append(one.code()).append("\nLAST=").append(one.output()).append('\n');
     }
 
-    /** One example and what came of it. */
+    /** One example and the files that hold its result. */
     private record Typed(String place, PageExample example, Path notes) {
 
         Path output() {
@@ -174,14 +175,14 @@ final class PageReader implements AutoCloseable {
             String printed = Files.exists(output()) ? Files.readString(output()) : "";
             String errors = Files.exists(errors()) ? Files.readString(errors()) : "";
             String code = Files.exists(code()) ? Files.readString(code()).strip() : "";
-            // What a page shows may be a refusal.
+            // The output on the page may be an error message.
             boolean isAsShown = example.printed() == null ? code.equals("0") : !code.isEmpty() && example.prints(code.equals("0") ? printed : errors);
             return isAsShown ? Optional.empty() : Optional.of("%n%s: %s%n%s%n%s%n%s".formatted(place, example.command(),
-                    code.isEmpty() ? ended ? "was not reached" : "does not end" : "ends with " + code + " and prints", printed, errors));
+                    code.isEmpty() ? ended ? "was not reached" : "did not finish" : "exits with code " + code + " and prints", printed, errors));
         }
     }
 
-    /** Returns when the nodes are gone, since their folders are deleted next. */
+    /** Waits until the nodes have exited, because their directories are deleted next. */
     @Override
     public void close() throws IOException {
         List<ProcessHandle> nodes = new ArrayList<>();

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All that the pages tell people to type works, in the order in which they say it. Pages that go on with a running node share one. What cannot be typed here, or needs something
- * before it, stands beside its page by how the block begins: a comment says why, and a plus at the end has the block follow.
+ * Runs every command of the documentation in page order. Pages that continue with a running node share one. A block
+ * that cannot run here, or needs preparation, has an override keyed by the start of the block: a comment skips the
+ * block and says why, and a trailing plus runs the block after the override.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Order(1)
@@ -36,12 +37,13 @@ class PagesIT {
     private static final Path PROJECT = Path.of("..", "..", "..");
     private static final Path PLUGINS = Path.of("target", "plugins");
 
-    /** A node reads the settings, and is refused for another one, which nobody knows. */
+    /** Checks that a node accepts the block's settings. It then fails on purpose, on an added unknown setting. */
     private static final String SETTINGS = "mkdir -p read && cp $BLOCK read/millrace.properties && millrace start --data read/data --etc read";
 
     /**
-     * In the place of an engine for containers: the folder has what its file copies and runs, the published ports are those that it names, and what would begin in the container is
-     * read as by {@link PageReader} any node's settings are.
+     * A stand-in for a container engine. Checks that the distribution has what the Dockerfile copies and runs, and that
+     * the published ports are the exposed ones. The container's command runs through {@link PageReader}'s
+     * {@code millrace}, which checks its settings.
      */
     private static final String CONTAINERS = """
             docker() {
@@ -67,7 +69,7 @@ class PagesIT {
         }
     }
 
-    /** What the pages install by Maven coordinates. */
+    /** Publishes the artifacts that the pages install by Maven coordinates. */
     private UserRepository repository() throws IOException {
         UserRepository repository = UserRepository.start(folder);
         repository.publish("org.apache.kafka", "connect-file", "4.3.1", PLUGINS.resolve("connect-file.jar"));
@@ -85,7 +87,7 @@ class PagesIT {
         }
     }
 
-    /** Changes a row as soon as somebody looks. */
+    /** Changes a row as soon as a replication slot is active. */
     private static void changeWhatIsCaptured(EmbeddedPostgres server) {
         try (Connection connection = DriverManager.getConnection(server.url(), "postgres", ""); Statement statement = connection.createStatement()) {
             boolean seen = false;
@@ -97,14 +99,14 @@ class PagesIT {
             }
             run(server, "shop", "INSERT INTO orders VALUES (1, 9.50, 'new order')", "UPDATE orders SET status = 'paid'");
         } catch (SQLException ended) {
-            // The page's test tells that nothing came.
+            // The page's example then fails, because no change arrives.
         }
     }
 
     @Test
     void theFirstStepsAndAClusterDoWhatTheirPagesSay() throws Exception {
         assertThat(PageExample.of(Files.readString(PROJECT.resolve("README.md"))).stream().flatMap(example -> example.command().lines()))
-                .as("commands for which nothing else has to be installed").allMatch(line -> line.startsWith("./millrace ") || line.startsWith("./mvnw ") || line.startsWith("    "));
+                .as("commands that need no other software").allMatch(line -> line.startsWith("./millrace ") || line.startsWith("./mvnw ") || line.startsWith("    "));
         try (PageReader reader = new PageReader(folder.resolve("reader")); UserRepository repository = repository();
                 EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"))) {
             run(postgres, "postgres", "CREATE ROLE \"user\" SUPERUSER LOGIN", "CREATE DATABASE shop");
@@ -127,7 +129,7 @@ class PagesIT {
 
     @Test
     void databasesAreReadAndWrittenAsTheirPagesSay() throws Exception {
-        assumeTrue(Stream.of(System.getenv("PATH").split(":")).anyMatch(programs -> Files.isExecutable(Path.of(programs, "psql"))), "there is no psql");
+        assumeTrue(Stream.of(System.getenv("PATH").split(":")).anyMatch(programs -> Files.isExecutable(Path.of(programs, "psql"))), "psql is not installed");
         try (PageReader reader = new PageReader(folder.resolve("reader")); EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"))) {
             run(postgres, "postgres", "CREATE ROLE \"user\" SUPERUSER LOGIN", "CREATE DATABASE copy");
             reader.with(Map.of("PGPORT", Integer.toString(postgres.port()), "PGHOST", "localhost", "PGUSER", "postgres")).where("localhost:5432", "localhost:" + postgres.port())

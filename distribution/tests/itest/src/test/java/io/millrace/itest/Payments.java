@@ -19,11 +19,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** An application that inserts, changes, renumbers and deletes the rows of one table of a MariaDB, in concurrent transactions, and goes on when the server is back. */
+/**
+ * An application that inserts, updates, re-keys and deletes rows of one MariaDB table in concurrent transactions. It
+ * reconnects when the server restarts.
+ */
 final class Payments implements AutoCloseable {
 
     private static final int WRITERS = 3;
-    /** So many that most rows are not touched again, which would hide a change that was lost. */
+    /** Enough keys that most rows are not touched again; a later change would hide a lost one. */
     private static final int KEYS = 20_000;
 
     private final String url;
@@ -70,7 +73,7 @@ final class Payments implements AutoCloseable {
                     statement.execute(random.nextInt(10) == 0 ? "ROLLBACK" : "COMMIT");
                 }
             } catch (SQLException e) {
-                // To be expected: the server is away, a key is taken, a deadlock.
+                // Expected errors: the server is down, a duplicate key, or a deadlock.
                 if (!String.valueOf(e.getSQLState()).matches("08...|23000|40001")) {
                     failures.add(e.getSQLState() + " " + e.getMessage());
                 }
@@ -91,14 +94,14 @@ final class Payments implements AutoCloseable {
         };
     }
 
-    /** Now and then so many that PostgreSQL keeps them apart from their row. */
+    /** Returns random hex digits, occasionally enough for PostgreSQL to move the value to TOAST storage. */
     private static String digits(Random random) {
         byte[] bytes = new byte[random.nextInt(10) == 0 ? 5_000 : random.nextInt(20)];
         random.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** The table of any database, in a form that is the same for all; empty while it cannot be read. */
+    /** Returns the table's rows in a form that is the same for all databases, or none if it cannot be read. */
     static Set<String> rows(String url) {
         try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT * FROM payments")) {
@@ -127,7 +130,7 @@ final class Payments implements AutoCloseable {
         };
     }
 
-    /** @return what went wrong that was not to be expected */
+    /** Stops the writers and returns the unexpected errors. */
     List<String> end() throws InterruptedException {
         close();
         for (Thread writer : writers) {

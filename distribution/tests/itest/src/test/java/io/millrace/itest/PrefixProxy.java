@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A reverse proxy as nginx's {@code location /kafka/ { proxy_pass URL/; }}: it removes the prefix, sends the upstream's own Host header and rewrites nothing. */
+/**
+ * A reverse proxy like nginx's {@code location /kafka/ { proxy_pass URL/; }}. It removes the prefix, sends the
+ * upstream's own Host header and rewrites nothing.
+ */
 final class PrefixProxy implements AutoCloseable {
 
     private static final String PREFIX = "/kafka/";
@@ -28,7 +31,7 @@ final class PrefixProxy implements AutoCloseable {
         server.start();
     }
 
-    /** Without a slash at its end. */
+    /** Returns the proxy's URL, without a trailing slash. */
     String url() {
         return "http://localhost:" + server.getAddress().getPort() + "/kafka";
     }
