@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@link Raft#acknowledged} across restarts. It only helps to notice restored backups, and an older or missing
- * file is never wrong, so it is written in the background, without a sync, and failures are ignored. Thread-safe.
+ * Persists {@link Raft#acknowledged} across restarts. The file only helps to detect restored backups, and a stale or
+ * missing file is never wrong. So it is written in the background without an fsync, and failures are ignored.
+ * Thread-safe.
  */
 final class AcknowledgementFile {
 
@@ -37,12 +38,12 @@ final class AcknowledgementFile {
             byte[] content = Frame.next(ByteBuffer.wrap(Files.readAllBytes(file)));
             return content == null ? Map.of() : Encoding.indexes(ByteBuffer.wrap(content));
         } catch (IOException | BufferUnderflowException unusable) {
-            LOG.debug("{} is not used: {}", file, unusable.toString());
+            LOG.debug("cannot read {}, ignoring it: {}", file, unusable.toString());
             return Map.of();
         }
     }
 
-    /** By one thread; does not block. */
+    /** Schedules a write. Called by one thread; does not block. */
     void update(Map<Uuid, Long> now) {
         if (!now.equals(newest)) {
             newest = Map.copyOf(now);
@@ -62,7 +63,7 @@ final class AcknowledgementFile {
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             written = next;
         } catch (IOException failed) {
-            LOG.debug("{} is not written: {}", file, failed.toString());
+            LOG.debug("cannot write {}: {}", file, failed.toString());
         }
     }
 

@@ -5,12 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What became of the last entries. It follows from the log, so it is the same on every member, and it is in the snapshots: so an entry that was sent twice is
- * applied once, and who is given a snapshot instead of the entries still learns what became of its own.
+ * The results of the most recently applied proposals. They are derived from the log, so they are the same on every
+ * member, and snapshots include them. A proposal that was sent twice is therefore applied once, and a member that
+ * installs a snapshot still learns the results of its own proposals.
  */
 final class Answers {
 
-    /** Some seconds of a busy cluster. */
+    /** Covers a few seconds on a busy cluster. */
     static final int MOST = 4_096;
 
     private final int most;
@@ -20,7 +21,7 @@ final class Answers {
         this.most = most;
     }
 
-    /** @return null if it was not applied, or long ago */
+    /** Returns null if the proposal has not been applied, or its result has been evicted. */
     Boolean find(Tag tag) {
         return results.get(tag);
     }
@@ -32,7 +33,7 @@ final class Answers {
         }
     }
 
-    /** @return what a snapshot has, with the machine's state */
+    /** Returns the content of a snapshot: these results, followed by the state machine's state. */
     byte[] before(byte[] state) {
         return Encoding.bytes(to -> {
             to.writeInt(results.size());
@@ -45,7 +46,7 @@ final class Answers {
         });
     }
 
-    /** Takes those of a snapshot. @return the machine's state */
+    /** Loads the results from a snapshot, and returns the state machine's state. */
     byte[] restore(byte[] snapshot) {
         ByteBuffer from = ByteBuffer.wrap(snapshot);
         results.clear();

@@ -2,7 +2,10 @@ package io.millrace.broker.quorum;
 
 import java.io.ByteArrayOutputStream;
 
-/** A snapshot that comes in pieces. Those of two leaders are not mixed: each has made its own. */
+/**
+ * Assembles a snapshot from InstallSnapshot chunks. Chunks from different leaders are never mixed, because each leader
+ * creates its own snapshot.
+ */
 final class Arrival {
 
     private final long term;

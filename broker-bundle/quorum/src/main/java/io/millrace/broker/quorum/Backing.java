@@ -5,9 +5,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The leader's lease (thesis, 6.4.1): a member that answers votes for nobody else during the shortest election timeout,
- * which cannot have begun before the leader sent its message. It is kept outside the quorum's thread, so that it also
- * expires while that thread waits for a disk. Thread-safe.
+ * The leader lease (Raft thesis, 6.4.1), based on the last contact with each follower. A follower that responds grants
+ * no vote to another member for the minimum election timeout, which cannot have started before the leader sent its
+ * request. The lease is tracked outside the quorum thread, so it also expires while that thread is blocked on the disk.
+ * Thread-safe.
  */
 final class Backing {
 
@@ -37,14 +38,17 @@ final class Backing {
         }
     }
 
-    /** To be called before a message leaves: a successor is elected regardless of any promise. */
+    /**
+     * Must be called before a message is sent. TimeoutNow ends the lease, because the target of a leadership transfer
+     * is elected regardless of any promise.
+     */
     void sending(Message message) {
         if (message instanceof Message.TakeOver) {
             handedOver = message.term();
         }
     }
 
-    /** Whether this member leads, and no other can have been elected. */
+    /** Returns whether this member is the leader and no other leader can have been elected. */
     boolean confirms(View view, long now) {
         return view.leading() && view.term() != handedOver && new Members(view.members())
                 .isMajority(voter -> voter.id().equals(self) || follows(voter, view.term(), now));

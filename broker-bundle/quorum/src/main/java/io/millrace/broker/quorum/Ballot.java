@@ -3,13 +3,13 @@ package io.millrace.broker.quorum;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a member keeps beside its log.
+ * The persistent election state of a member, stored in the file {@code ballot}.
  *
- * @param term         the newest that it has heard of
- * @param vote         whom it voted for in that term; null if nobody
+ * @param term the latest term that the member has seen
+ * @param votedFor the candidate that got its vote in that term; null if none
  * @param isIncomplete whether its log may lack entries that it acknowledged
- * @param membership   a position that its log had reached, at or after the newest change of members; a log that ends
- *                     before it may name the wrong voters
+ * @param membership a position that its log had reached, at or after the latest membership change; a log that ends
+ *     before it may list the wrong voters
  */
 record Ballot(long term, Uuid vote, boolean isIncomplete, Position membership) {
 

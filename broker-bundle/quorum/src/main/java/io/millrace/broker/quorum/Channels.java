@@ -5,7 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 
-/** Opens files, as {@link FileChannel#open} does; another disk can be put in its place. */
+/** Opens files like {@link FileChannel#open}. Tests substitute a faulty disk. */
 @FunctionalInterface
 interface Channels {
 

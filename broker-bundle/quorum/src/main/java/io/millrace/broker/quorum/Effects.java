@@ -3,11 +3,12 @@ package io.millrace.broker.quorum;
 import java.util.List;
 
 /**
- * What is to be done, in this order: write, make sure that it is on stable storage, send.
+ * The output of {@link Raft}. The caller must write, fsync and send, in that order.
  *
- * @param ballot   to be written; null if it is as before
- * @param snapshot to be written; null if it is as before
- * @param entries  to be written behind the entry before them, and what was there is void; with a snapshot they are the whole log. Null if there are none
+ * @param electionState the state to write; null if unchanged
+ * @param snapshot the snapshot to write; null if unchanged
+ * @param entries the entries to write, which replace everything after their previous index; with a snapshot they are
+ *     the whole log. Null if there are none
  */
 record Effects(Ballot ballot, Snapshot snapshot, Stretch entries, List<Envelope> messages) {
 

@@ -14,15 +14,15 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * How values are written to files and messages. What reads them throws a {@link java.nio.BufferUnderflowException} or an {@link IllegalArgumentException}
- * if they are none, and takes no more memory than there are bytes.
+ * The binary encoding of values in files and messages. On malformed input the readers throw
+ * {@link java.nio.BufferUnderflowException} or {@link IllegalArgumentException}. They never allocate more memory than
+ * the size of the input.
  */
 final class Encoding {
 
-    /** Of a member's address. */
     private static final int LONGEST_ADDRESS = 1_000;
 
-    /** Writes to memory, where nothing can fail. */
+    /** Writes to memory, so it cannot fail. */
     @FunctionalInterface
     interface Content {
         void write(DataOutputStream to) throws IOException;
@@ -36,7 +36,7 @@ final class Encoding {
         try {
             content.write(new DataOutputStream(bytes));
         } catch (IOException impossible) {
-            throw new UncheckedIOException("memory cannot be written", impossible);
+            throw new UncheckedIOException("cannot write to an in-memory buffer", impossible);
         }
         return bytes.toByteArray();
     }
@@ -49,7 +49,7 @@ final class Encoding {
     static byte[] bytes(ByteBuffer from) {
         int length = from.getInt();
         if (length < 0 || length > from.remaining()) {
-            throw new IllegalArgumentException(length + " bytes are announced and " + from.remaining() + " are there");
+            throw new IllegalArgumentException("invalid length " + length + ", with " + from.remaining() + " bytes remaining");
         }
         byte[] bytes = new byte[length];
         from.get(bytes);
@@ -77,7 +77,7 @@ final class Encoding {
         Uuid id = id(from);
         byte[] address = bytes(from);
         if (address.length > LONGEST_ADDRESS) {
-            throw new IllegalArgumentException("an address has " + address.length + " bytes");
+            throw new IllegalArgumentException("member address is too long: " + address.length + " bytes");
         }
         return new Member(node, id, new String(address, StandardCharsets.UTF_8), from.get() != 0);
     }
@@ -126,7 +126,7 @@ final class Encoding {
 
     static <T> T value(T[] values, int number) {
         if (number < 0 || number >= values.length) {
-            throw new IllegalArgumentException("there is no " + values.getClass().componentType().getSimpleName() + " " + number);
+            throw new IllegalArgumentException("unknown " + values.getClass().componentType().getSimpleName() + " " + number);
         }
         return values[number];
     }

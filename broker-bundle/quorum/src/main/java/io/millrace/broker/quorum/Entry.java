@@ -1,16 +1,16 @@
 package io.millrace.broker.quorum;
 
 /**
- * What the log consists of.
+ * An entry of the Raft log.
  *
- * @param term  of the leader that appended it
- * @param bytes what the machine is given, or the members
+ * @param term the term of the leader that appended it
+ * @param bytes the command for the state machine, or the encoded members
  */
 record Entry(long term, Kind kind, byte[] bytes) {
 
-    /** The order is that of the numbers in files and messages. */
+    /** The ordinals are written to files and messages; do not reorder. */
     enum Kind {
-        /** Begins a leadership: a leader may only count replicas of entries of its own term. */
+        /** The first entry of a leader's term. A leader may commit by counting replicas only for its own term. */
         LEADERSHIP,
         DATA,
         MEMBERS

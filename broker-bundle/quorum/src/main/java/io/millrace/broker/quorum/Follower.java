@@ -6,13 +6,14 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a leader knows of another member, and has sent it. Entries leave when the former ones were confirmed; signs of life between them name the entry that
- * should be there by now, and so find out what was lost.
+ * The leader's replication state for one other member (Raft's nextIndex and matchIndex). One batch of entries is in
+ * flight at a time. Heartbeats in between carry the index that the member should have reached, which detects lost
+ * messages.
  */
 final class Follower {
 
     private static final byte[] NOTHING = {};
-    /** A slow disk is always a write or two behind. */
+    /** A slow disk always lags by a write or two. */
     private static final long WRITES_BEHIND = 8;
 
     private final Settings settings;
@@ -21,19 +22,19 @@ final class Follower {
     private long next;
     private long matched;
     private boolean isBusy;
-    /** Of the last message; and the first one whose refusal is news. */
+    /** The round of the last request, and the first round whose rejection is not stale. */
     private long round;
     private long newsSince;
     private long told;
-    /** What it is being given, if the log does not reach back far enough. */
+    /** The snapshot being sent with InstallSnapshot, if the member needs entries that were compacted. */
     private Snapshot snapshot;
     private int sent;
     private long heard = -1;
     private long caughtUp = -1;
-    /** The end of the leader's log at some time: who reaches it was caught up then, however much came since. */
+    /** The leader's last index at some time. A member that reaches it counts as caught up at that time. */
     private long goal;
     private long goalTime;
-    /** As in {@link Message.Receipt}. */
+    /** See {@link Message.AckState}. */
     private long repair;
     private long repairEnd;
 
@@ -46,17 +47,17 @@ final class Follower {
         this.goalTime = now;
     }
 
-    /** Up to where it has the leader's log on stable storage. */
+    /** Returns the highest index of the leader's log that the member has on stable storage. */
     long matched() {
         return matched;
     }
 
-    /** In the leader's time; -1 if never. */
+    /** Returns the time of the last response on the leader's clock; -1 if there was none. */
     long heard() {
         return heard;
     }
 
-    /** In the leader's time; -1 if never. */
+    /** Returns when the member was last caught up, on the leader's clock; -1 if never. */
     long caughtUp() {
         return caughtUp;
     }
@@ -69,15 +70,16 @@ final class Follower {
         return caughtUp >= 0 && now - caughtUp <= WRITES_BEHIND * settings.longestSilence();
     }
 
-    /** Whether it has that entry and was told that it is committed. */
+    /** Returns whether the member has that entry and was sent a commit index that covers it. */
     boolean knows(long index) {
         return matched >= index && told >= index;
     }
 
     /**
-     * @param end   of what it is to have
-     * @param isDue whether it is to hear something in any case
-     * @return null if there is nothing to say
+     * Returns the next AppendEntries or InstallSnapshot request, or null if there is nothing to send.
+     *
+     * @param end the last index to replicate
+     * @param isHeartbeatDue whether to send a request even if nothing is new
      */
     Message next(RaftLog log, long term, long committed, Map<Uuid, Long> voters, long end, boolean isDue, long now) {
         if (snapshot == null && log.term(next - 1) < 0) {
@@ -104,7 +106,7 @@ final class Follower {
         return new Message.Receipt(matched, repair, repairEnd, voters);
     }
 
-    /** Nothing but a sign of life, which can be sent at any time in this term. */
+    /** Returns a plain heartbeat, which is safe to send at any time in this term. */
     Message sign(RaftLog log, long term, long committed) {
         if (snapshot != null) {
             return new Message.Piece(term, 0, snapshot.index(), snapshot.term(), snapshot.members(), snapshot.bytes().length, sent, NOTHING);
@@ -130,7 +132,8 @@ final class Follower {
         }
         if (answer.hasAll()) {
             matched = Math.max(matched, Math.min(answer.index(), log.last()));
-            // A mere sign of life must not begin the snapshot anew: its first piece would be answered by the next sign, for as long as the member writes.
+            // The response to a plain heartbeat must not restart the snapshot transfer. Otherwise each such response
+            // would trigger the first chunk again, for as long as the member is writing.
             if (matched >= (snapshot == null ? next - 1 : snapshot.index())) {
                 next = matched + 1;
                 snapshot = null;

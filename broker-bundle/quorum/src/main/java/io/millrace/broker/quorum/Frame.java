@@ -3,7 +3,7 @@ package io.millrace.broker.quorum;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Bytes with their length and CRC-32C before them, as they are in files and messages. */
+/** The framing used in files and messages: length, CRC-32C, content. */
 final class Frame {
 
     static final int HEADER = 2 * Integer.BYTES;
@@ -15,14 +15,15 @@ final class Frame {
         return ByteBuffer.allocate(Math.addExact(HEADER, content.length)).putInt(content.length).putInt(crc(content)).put(content).flip();
     }
 
-    /** @return null if there is no whole frame */
+    /** Returns the content of the next frame, or null if the frame is incomplete or corrupt. */
     static byte[] next(ByteBuffer from) {
         if (from.remaining() < HEADER) {
             return null;
         }
         int length = from.getInt();
         int crc = from.getInt();
-        // Zeros, which is what some file systems have where a file grew and nothing was written, would be a frame of nothing.
+        // Reject length 0: some file systems leave zeros where a file grew but was not written, and zeros would parse
+        // as a valid empty frame.
         if (length <= 0 || length > from.remaining()) {
             return null;
         }

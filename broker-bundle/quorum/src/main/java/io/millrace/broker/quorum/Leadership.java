@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
 
-/** One member while it leads in one term: who has how much of the log, what of it is committed, which members there are. */
+/**
+ * The leader role for one term: replicates the log, advances the commit index, and performs membership changes, check
+ * quorum and leadership transfer.
+ */
 final class Leadership implements Role {
 
     private final Uuid self;
@@ -19,17 +22,17 @@ final class Leadership implements Role {
     private final RaftLog log;
     private final long since;
     private final Map<Uuid, Follower> followers = new LinkedHashMap<>();
-    /** Those who are no members any more and do not know it yet. */
+    /** Removed members that have not learned of their removal yet. */
     private final Map<Uuid, Member> leaving = new LinkedHashMap<>();
     private long committed;
     private long stored;
     private long nextHeartbeat;
     private Member successor;
     private long handoverEnd;
-    /** The successor may be elected at any time from then on, so this leader has no lease any more. */
+    /** Set once TimeoutNow is sent. The target may then be elected at any time, so this leader has no lease. */
     private boolean isSuccessorTold;
 
-    /** Begins with an entry of its own, which commits all that former leaders left. */
+    /** Appends a no-op entry. Committing it also commits all entries left by earlier leaders. */
     Leadership(Uuid self, long term, Settings settings, Rules rules, RaftLog log, long committed, long now) {
         this.self = self;
         this.term = term;
@@ -56,7 +59,7 @@ final class Leadership implements Role {
         return nextHeartbeat;
     }
 
-    /** Index of its first entry: when that is applied, everything is that was committed before. */
+    /** Returns the index of this leader's first entry. Once it is applied, so are all earlier committed entries. */
     long since() {
         return since;
     }
@@ -69,7 +72,7 @@ final class Leadership implements Role {
         return Optional.ofNullable(followers.get(id));
     }
 
-    /** Up to where each voter has acknowledged committed entries, which no log may ever lose. */
+    /** Returns, per voter, the highest committed index that it has acknowledged. Its log must never lose those. */
     Map<Uuid, Long> acknowledged() {
         Map<Uuid, Long> ends = new LinkedHashMap<>();
         log.members().voters().forEach(voter -> ends.put(voter.id(), Math.min(committed, stored(voter))));
@@ -80,7 +83,10 @@ final class Leadership implements Role {
         return voter.id().equals(self) ? stored : followers.get(voter.id()).matched();
     }
 
-    /** Whether others could have elected somebody else meanwhile. */
+    /**
+     * Check quorum: returns whether another leader may have been elected, because a majority has not responded within
+     * the election timeout or a leadership transfer has timed out after TimeoutNow.
+     */
     boolean isDeserted(long now) {
         return isSuccessorTold && now >= handoverEnd || !log.members().isMajority(voter -> isThere(voter, now));
     }
@@ -89,13 +95,13 @@ final class Leadership implements Role {
         return member.id().equals(self) || follower(member.id()).filter(follower -> follower.isHeard(now)).isPresent();
     }
 
-    /** Up to where all who answer have the log. */
+    /** Returns the lowest match index among the members that respond. */
     long needed(long now) {
         return followers.values().stream().filter(follower -> follower.isHeard(now)).mapToLong(Follower::matched).min().orElse(log.last());
     }
 
-    /** This member has its own log on stable storage. */
-    void stored(long end) {
+    /** Records that the leader's own log is on stable storage up to that index. */
+    void onPersisted(long end) {
         stored = end;
         advance();
     }
@@ -111,13 +117,14 @@ final class Leadership implements Role {
 
     private void advance() {
         long agreed = rules.agreed(log.members(), this::stored);
-        // An entry of an older term can still be replaced by a leader of a term between, even if a majority has it; one of this term settles all before it.
+        // An entry of an earlier term can be overwritten by a leader of an intermediate term, even if a majority has
+        // it. Only an entry of the current term advances the commit index, and it commits all entries before it.
         if (agreed > committed && log.term(agreed) == term) {
             committed = agreed;
         }
     }
 
-    /** @return whether it was taken into the log, or is so already */
+    /** Returns whether the request was appended to the log. */
     boolean grant(Message.Wish wish, long now) {
         if (successor != null) {
             return false;
@@ -139,14 +146,17 @@ final class Leadership implements Role {
 
     private boolean takeVote(int node, Optional<Members> next, long now) {
         if (log.members().find(self).filter(leader -> leader.node() == node).isPresent()) {
-            // Its successor does it, so that there is never a leader that is no voter.
+            // Transfer leadership and let the next leader make the change, so that a leader is always a voter.
             handOver(now);
             return false;
         }
         return change(next, now);
     }
 
-    /** One at a time, and none that would have to wait for somebody who may never come back: meanwhile nothing could be committed. */
+    /**
+     * Appends a membership change. Allows one at a time, and none whose new majority needs an unresponsive member: that
+     * member may never return, and nothing could be committed until it does.
+     */
     private boolean change(Optional<Members> next, long now) {
         if (next.isEmpty() || !next.get().votes(self) || !rules.mayChangeMembers(committed, log.membersSince(), since)
                 || !next.get().isMajority(voter -> isThere(voter, now))) {
@@ -163,7 +173,7 @@ final class Leadership implements Role {
         return true;
     }
 
-    /** Somebody wants to be elected. One that was removed while it was away does so until it is told. */
+    /** Handles a vote request. A member that was removed while it was down campaigns until it learns of that. */
     void greet(Member candidate, long now) {
         if (log.members().find(candidate.id()).isEmpty()) {
             leaving.put(candidate.id(), candidate);
@@ -171,7 +181,7 @@ final class Leadership implements Role {
         }
     }
 
-    /** @return false if there is no other voter that could lead */
+    /** Starts a leadership transfer to the most up-to-date voter. Returns false if no other voter responds. */
     boolean handOver(long now) {
         if (successor == null) {
             successor = log.members().voters().stream().filter(voter -> !voter.id().equals(self) && isThere(voter, now))
@@ -181,7 +191,7 @@ final class Leadership implements Role {
         return successor != null;
     }
 
-    /** What there is to tell the others at that time. */
+    /** Sends the requests that are due: AppendEntries, InstallSnapshot, heartbeats and TimeoutNow. */
     void speak(long now, BiConsumer<Member, Message> send) {
         boolean isDue = now >= nextHeartbeat;
         if (isDue) {
@@ -193,7 +203,8 @@ final class Leadership implements Role {
                 feed(member, losesVote ? committed : log.last(), isDue, now, send);
             }
         }
-        // They get the entry that removes or demotes them only when it is in force: a voter that wrongly thought it was none would not stand for election.
+        // A member gets the entry that removes or demotes it only after it is committed. A voter that wrongly believed
+        // it had been removed would never stand for election.
         leaving.values().forEach(member -> feed(member, committed, isDue, now, send));
         leaving.values().removeIf(member -> isGone(member, now) && followers.remove(member.id()) != null);
         if (successor != null && now >= handoverEnd && !isSuccessorTold) {
@@ -204,7 +215,9 @@ final class Leadership implements Role {
         }
     }
 
-    /** That this member is there, and leads. They say nothing new, so that they can be sent at any time in this term. */
+    /**
+     * Returns heartbeats for all other members. They carry nothing new, so they can be sent at any time in this term.
+     */
     List<Envelope> signs() {
         return log.members().all().stream().filter(member -> !member.id().equals(self))
                 .map(member -> new Envelope(member, followers.get(member.id()).sign(log, term, committed))).toList();

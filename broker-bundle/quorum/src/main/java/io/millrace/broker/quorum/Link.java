@@ -1,12 +1,12 @@
 package io.millrace.broker.quorum;
 
-/** Port: sends to another member; never blocks, may lose, repeat or reorder messages. */
+/** Sends messages to other members. Never blocks; may lose, duplicate or reorder messages. */
 public interface Link {
 
     /**
-     * The quorum of the member at that address is to be given the bytes, with {@link Quorum#received}.
+     * Delivers the bytes to {@link Quorum#receive} on the member at that address.
      *
-     * @param message a little more than 1 MB at most, unless a single entry is larger; not to be changed
+     * @param message at most slightly over 1 MB, unless a single entry is larger; must not be modified
      */
     void send(Member to, byte[] message);
 }

@@ -15,21 +15,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entries behind the snapshot, in one file. It only grows until it is replaced: a frame is a {@link Stretch}, and one that begins before the end makes
- * void what was there. Each append is one frame and synced before the next, so a crash leaves at most one that is torn, at the end. Every frame begins with
- * a mark that no other file has: where it is found behind a damaged frame, that one was once whole.
+ * The file with the log entries after the snapshot. It is append-only until it is replaced. Each frame holds an
+ * {@link EntryBatch}; a batch that starts before the end of the log supersedes the entries from there on.
+ *
+ * <p>Each append writes one frame and syncs it, so a crash can tear only the last frame. Every frame starts with a
+ * marker that is unique to the file. If the marker occurs after a damaged frame, that frame is corrupt, not torn.
  */
 final class LogFile implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFile.class);
-    /** Of a frame when the file is written as a whole. */
+    /** The frame size used when the whole file is rewritten. */
     private static final int FRAME_SIZE = 16 << 20;
 
     /**
-     * What a file has.
+     * The content of a log file.
      *
-     * @param end     of its last intact record, in bytes
-     * @param isWhole whether nothing follows that
+     * @param end the byte position after the last intact record
+     * @param isIntact whether the file ends at that position
      */
     record Content(Stretch entries, long mark, int end, boolean isWhole) {
     }
@@ -45,14 +47,14 @@ final class LogFile implements AutoCloseable {
         this.mark = mark;
     }
 
-    /** Goes on where the file ends. */
+    /** Opens the file for appending. */
     static LogFile open(Path file, long mark, Channels channels) throws IOException {
         FileChannel channel = channels.open(file, StandardOpenOption.WRITE);
         channel.position(channel.size());
         return new LogFile(file, channel, mark);
     }
 
-    /** Puts these entries, and no others, in the place of what the file had. After a crash there is the old file or the new one. */
+    /** Atomically replaces the file's content with these entries. A crash leaves the old file or the new one. */
     static LogFile replace(Path file, Stretch whole, long mark, Channels channels) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".tmp");
         FileChannel channel = channels.open(next, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
@@ -93,7 +95,7 @@ final class LogFile implements AutoCloseable {
         }
     }
 
-    /** Durable when it returns. If it fails the file is as before, or {@link #isDoubtful}. */
+    /** Appends and syncs. After a failure the file is unchanged, or {@link #isSuspect} is true. */
     void append(Stretch stretch) throws IOException {
         long before = channel.position();
         isDoubtful = true;
@@ -108,12 +110,19 @@ final class LogFile implements AutoCloseable {
         isDoubtful = false;
     }
 
-    /** Whether what can be read may be in memory only, though it was synced: then the file is to be replaced. */
+    /**
+     * Returns whether a write or fsync failed in a way that may have left readable data only in the page cache, even
+     * after a later fsync. The file must then be replaced.
+     */
     boolean isDoubtful() {
         return isDoubtful;
     }
 
-    /** Changes nothing. @throws IOException if more than the last record is damaged */
+    /**
+     * Reads the file without modifying it.
+     *
+     * @throws IOException if a record other than the last is damaged
+     */
     static Content read(Path file) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
         byte[] first = Frame.next(content);
@@ -147,7 +156,7 @@ final class LogFile implements AutoCloseable {
         try {
             return Encoding.stretch(ByteBuffer.wrap(frame).position(Long.BYTES));
         } catch (BufferUnderflowException | IllegalArgumentException unreadable) {
-            throw new IOException(file + ": the record at byte " + start + " is none of this release", unreadable);
+            throw new IOException(file + ": the record at byte " + start + " has a format that this release cannot read", unreadable);
         }
     }
 
@@ -159,17 +168,17 @@ final class LogFile implements AutoCloseable {
         }
     }
 
-    /** Removes the damaged last record, which begins at that byte. */
+    /** Truncates the damaged last record, which starts at that byte position. */
     static void cutOff(Path file, int start) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
         int left = content.limit() - start;
         if (left >= Frame.HEADER && content.getInt(start) == left - Frame.HEADER) {
             Path copy = file.resolveSibling(file.getFileName() + ".damaged");
             Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-            LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; it is cut off. Unless power failed, check the disk."
-                    + " The file as it was is {}", file, start, copy);
+            LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; truncating it. Check the disk unless there was a power failure."
+                    + " The original file is saved as {}", file, start, copy);
         } else {
-            LOG.warn("{}: torn record at byte {}; cut off", file, start);
+            LOG.warn("{}: torn record at byte {}; truncating it", file, start);
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(start);
@@ -178,7 +187,7 @@ final class LogFile implements AutoCloseable {
     }
 
     private static IOException damaged(Path file, int start) {
-        return new IOException(file + ": the record at byte " + start + " is damaged, and others followed it; " + Store.MEND);
+        return new IOException(file + ": the record at byte " + start + " is damaged, and it is not the last record; " + Store.MEND);
     }
 
     @Override
@@ -186,7 +195,7 @@ final class LogFile implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException harmless) {
-            LOG.debug("closing {}: {}", file, harmless.toString());
+            LOG.debug("cannot close {}: {}", file, harmless.toString());
         }
     }
 }

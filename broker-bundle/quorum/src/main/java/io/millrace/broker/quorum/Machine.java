@@ -3,35 +3,38 @@ package io.millrace.broker.quorum;
 import java.util.OptionalInt;
 
 /**
- * Port: what the entries mean. Called by the quorum's thread only, in the log's order; {@link #restore} also by the thread that opens the quorum, before
- * the other one starts. While a call lasts the quorum stands still, so none may wait for anything that the quorum does.
+ * The replicated state machine. Only the quorum thread calls it, in log order; {@link #restore} is also called by the
+ * thread that opens the quorum, before the quorum thread starts. A call blocks the quorum, so it must never wait for
+ * the quorum.
  */
 public interface Machine {
 
     /**
-     * What it does depends on the entries so far and on nothing else. An entry can come again after thousands of others, if whoever proposed it did not hear
-     * of the first time for so long; then it is to have no effect.
+     * Applies a committed entry. The effect must depend only on the entries so far. An entry can be delivered again
+     * after thousands of others, if its proposer did not learn the result for that long; the duplicate must have no
+     * effect.
      *
-     * @return whether the entry was in force or refused, the same on every member; told to who proposed it
-     * @throws RuntimeException if this member cannot apply it; the member then leaves the quorum, since others may have applied it
+     * @return whether the entry was accepted, which must be the same on every member; the proposer gets this result
+     * @throws RuntimeException if this member cannot apply the entry; it then leaves the quorum, because other members
+     *     may have applied it
      */
     boolean apply(long index, byte[] entry);
 
-    /** All that was applied, so that the entries are not needed any more. */
+    /** Serializes the applied state, so that the log can be compacted. */
     byte[] snapshot();
 
     /**
-     * Begins again with that state, whatever was applied before.
+     * Replaces the current state with the snapshot.
      *
-     * @param index of the last entry that is in it
+     * @param index the last index included in the snapshot
      */
     void restore(long index, byte[] snapshot);
 
     /**
-     * Another leader, another term, or none; and once more when this node, which leads, has caught up. Until the first call there is none, and the first one
-     * can come before the method that opens the quorum has returned.
+     * Called when the leader or the term changes, and again when this node, as leader, has caught up. There is no
+     * leader before the first call, which can happen before the method that opens the quorum returns.
      *
-     * @param leading whether this node leads and has applied everything that was committed before its term
+     * @param isLeader whether this node is the leader and has applied all entries committed before its term
      */
     void led(OptionalInt leaderNode, long term, boolean leading);
 }

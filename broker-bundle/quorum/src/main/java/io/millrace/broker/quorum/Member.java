@@ -4,12 +4,13 @@ import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A process that has the log.
+ * A member of the quorum: a voter or a learner.
  *
- * @param node    its number in the cluster
- * @param id      of its copy of the log: a node that lost its disk comes back with another one, so that it cannot vote twice
- * @param address {@code host:port} where the others reach it
- * @param votes   whether a majority is counted with it; else it is a learner, which only follows
+ * @param node the node id
+ * @param id the id of its copy of the log, like KRaft's directory id. A node that lost its disk returns with a new one,
+ *     so it cannot vote twice in a term
+ * @param address the {@code host:port} at which the other members reach it
+ * @param isVoter whether it counts towards a majority; a learner only replicates the log
  */
 public record Member(int node, Uuid id, String address, boolean votes) {
 
@@ -18,11 +19,11 @@ public record Member(int node, Uuid id, String address, boolean votes) {
         Objects.requireNonNull(address);
     }
 
-    Member voting(boolean now) {
-        return new Member(node, id, address, now);
+    Member voting(boolean voter) {
+        return new Member(node, id, address, voter);
     }
 
-    Member at(String now) {
-        return new Member(node, id, now, votes);
+    Member at(String newAddress) {
+        return new Member(node, id, newAddress, votes);
     }
 }

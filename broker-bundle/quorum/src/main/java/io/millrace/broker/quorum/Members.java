@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Who has the log, and whose votes count. Two successive ones differ in one voter at most: so every majority of the one has a member in common with every
- * majority of the other.
+ * The Raft configuration: the voters and learners. Successive configurations differ by at most one voter, so their
+ * majorities always overlap.
  */
 record Members(List<Member> all) {
 
@@ -40,16 +40,17 @@ record Members(List<Member> all) {
         return voters.stream().filter(agrees).count() > voters.size() / 2;
     }
 
-    /** The highest index that a majority has reached. */
+    /** Returns the highest index that a majority of the voters has reached. */
     long agreed(ToLongFunction<Member> end) {
         long[] ends = voters().stream().mapToLong(end).sorted().toArray();
         return ends.length == 0 ? 0 : ends[(ends.length - 1) / 2];
     }
 
     /**
-     * The next step towards having that member, if there is one to take. It begins as a learner, in place of the one that was that node before.
+     * Returns the next configuration on the way to adding that member, or empty if no step is possible or needed. A new
+     * member starts as a learner and replaces any earlier member with the same node id.
      *
-     * @param isCaughtUp whether it may vote: before, it would only be missing in the majority
+     * @param isCaughtUp whether it may become a voter; a lagging voter would enlarge the majority without helping
      */
     Optional<Members> admitting(Member wished, boolean isCaughtUp) {
         Optional<Member> there = find(wished.id());
@@ -61,7 +62,7 @@ record Members(List<Member> all) {
                 : Optional.of(new Members(all.stream().map(member -> member.id().equals(next.id()) ? next : member).toList()));
     }
 
-    /** Whether there is nothing left to do for that wish. */
+    /** Returns whether the member is present at that address, and is a voter if that is requested. */
     boolean have(Member wished) {
         return find(wished.id()).filter(there -> there.address().equals(wished.address()) && (there.votes() || !wished.votes())).isPresent();
     }
@@ -70,7 +71,7 @@ record Members(List<Member> all) {
         return all.stream().anyMatch(member -> member.node() == node);
     }
 
-    /** @return empty if no voter would be left */
+    /** Returns the configuration without that node, or empty if no voter would be left. */
     Optional<Members> without(int node) {
         Members others = new Members(all.stream().filter(member -> member.node() != node).toList());
         return others.voters().isEmpty() ? Optional.empty() : Optional.of(others);
@@ -80,7 +81,7 @@ record Members(List<Member> all) {
         return all.stream().anyMatch(member -> member.node() == node && member.votes());
     }
 
-    /** @return empty if the node is no voter, or the only one */
+    /** Returns the configuration with that node as a learner, or empty if it is not a voter or is the only one. */
     Optional<Members> demoting(int node) {
         Members next = new Members(all.stream().map(member -> member.voting(member.votes() && member.node() != node)).toList());
         return next.equals(this) || next.voters().isEmpty() ? Optional.empty() : Optional.of(next);
@@ -97,7 +98,7 @@ record Members(List<Member> all) {
         }
     }
 
-    /** @throws IllegalArgumentException if it is none */
+    /** @throws IllegalArgumentException if the bytes are malformed */
     static Members read(ByteBuffer from) {
         int count = from.getInt();
         List<Member> all = new ArrayList<>();

@@ -3,100 +3,110 @@ package io.millrace.broker.quorum;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
-/** What members tell each other. The term is the sender's, and one that is newer than the receiver's ends whatever the receiver is. */
+/** The Raft RPCs. The term is the sender's; a term higher than the receiver's makes the receiver a follower. */
 sealed interface Message {
 
     long term();
 
-    /** How serious a candidate is. */
+    /** The kind of election. The ordinals are sent in messages; do not reorder. */
     enum Election {
-        /** Would I be elected in that term? Disturbs nobody, so that whoever was cut off and comes back does not, either. */
+        /**
+         * Pre-vote: asks whether the candidate would win that term. It changes no member's term, so a member that
+         * returns from a network partition does not disrupt the leader.
+         */
         TRIAL,
         REAL,
-        /** The leader itself asked for it. */
+        /** A leadership transfer: the leader requested the election with {@link TimeoutNow}. */
         HANDOVER
     }
 
-    /** What a candidate knows of itself. */
+    /** The candidate's confidence in its own log. The ordinals are sent in messages; do not reorder. */
     enum Candidate {
-        /** It would count the vote of an incomplete member as a full one. */
+        /** The candidate runs an earlier release, which would count an incomplete member's vote as a full vote. */
         EARLIER_RELEASE,
         SURE,
-        /** Its log is incomplete, or no other voter would notice if it were: it wants what is {@link Missing}. */
+        /** Its log is incomplete, or no other voter would notice if it were. It asks for {@link MissingEntries}. */
         UNSURE
     }
 
     /**
-     * @param last        index of the candidate's last entry
-     * @param receiverHad up to where the candidate knows that the receiver has acknowledged committed entries
+     * Raft's RequestVote, also used for pre-vote.
+     *
+     * @param receiverAckedIndex the highest committed index that the candidate knows the receiver has acknowledged
      */
     record VoteRequest(long term, Election election, long last, long lastTerm, Candidate candidate, long receiverHad) implements Message {
     }
 
     /**
-     * @param term         of a trial's consent the one that was asked about; else the voter's own
-     * @param isIncomplete whether the voter may have lost entries, so that its vote counts only in a unanimous election
+     * The response to a {@link VoteRequest}.
+     *
+     * @param term the requested term for a granted pre-vote; otherwise the voter's own term
+     * @param isIncomplete whether the voter may have lost entries; its vote then counts only in a unanimous election
      */
     record Vote(long term, Election election, boolean isGranted, boolean isIncomplete) implements Message {
     }
 
-    /** Entries that follow the end of a candidate's log, from a member that refuses it for lacking them. */
+    /** The entries after the end of a candidate's log, sent by a member that rejects it for lacking them. */
     record Missing(long term, Stretch stretch) implements Message {
     }
 
     /**
-     * What a leader knows of the follower's log.
+     * The acknowledgements that the leader has recorded. A follower uses them to detect and repair lost entries.
      *
-     * @param matched   up to where the follower acknowledged it
-     * @param repair    the last {@link Appended#repair} that the leader got; 0 if none
-     * @param repairEnd where the leader's log ended then, which covers all that the follower can have lost
-     * @param voters    up to where each has acknowledged committed entries
+     * @param matchIndex the highest index that the follower has acknowledged
+     * @param repairId the last {@link AppendEntriesResponse#repairId} that the leader received; 0 if none
+     * @param repairEndIndex the leader's last index at that time, which covers all that the follower can have lost
+     * @param voters the highest committed index that each voter has acknowledged
      */
     record Receipt(long matched, long repair, long repairEnd, Map<Uuid, Long> voters) {
     }
 
-    /** A follower's reply to its leader. */
+    /** A follower's response to its leader. */
     sealed interface Answer extends Message {
 
-        /** Of the message that is answered; 0 if unknown. */
+        /** Returns the round of the request; 0 if unknown. */
         long round();
     }
 
     /**
-     * Entries, or just a sign of life.
+     * Raft's AppendEntries. Without entries it is a heartbeat.
      *
-     * @param round   rises with every message to that follower, which returns it with the answer; see {@link Rounds}
-     * @param receipt null from a leader of an earlier release
+     * @param round increases with every request to that follower, which echoes it; see {@link Rounds}
+     * @param leaderCommit the leader's commit index
+     * @param ackState null if the leader runs an earlier release
      */
     record Append(long term, long round, Stretch stretch, long committed, Receipt receipt) implements Message {
     }
 
     /**
-     * @param hasAll whether the follower has the leader's log up to {@code index} on stable storage; else that is where the logs may agree
-     * @param indexTerm term of that entry in the follower's log
-     * @param repair a random number as long as the follower's log is incomplete, else 0
+     * The response to AppendEntries, and to the last chunk of InstallSnapshot.
+     *
+     * @param success whether the follower has the leader's log up to {@code index} on stable storage; if not,
+     *     {@code index} is where the logs may match
+     * @param indexTerm the term of that entry in the follower's log
+     * @param repairId a random number while the follower's log is incomplete, otherwise 0
      */
     record Appended(long term, long round, boolean hasAll, long index, long indexTerm, long repair) implements Answer {
     }
 
     /**
-     * Of the leader's snapshot, for whom the log does not reach back far enough.
+     * Raft's InstallSnapshot: one chunk of the leader's snapshot, for a follower that needs compacted entries.
      *
-     * @param size   of the whole snapshot
-     * @param offset of these bytes in it
+     * @param size the size of the whole snapshot
+     * @param offset the position of this chunk in the snapshot
      */
     record Piece(long term, long round, long index, long indexTerm, Members members, int size, int offset, byte[] bytes) implements Message {
     }
 
-    /** @param received how much of the snapshot is there, without gaps */
+    /** @param bytesReceived the length of the snapshot prefix that the follower has */
     record Received(long term, long round, long index, int received) implements Answer {
     }
 
-    /** The receiver is to be elected at once. */
+    /** Completes a leadership transfer: the receiver starts an election at once, without a pre-vote. */
     record TakeOver(long term) implements Message {
     }
 
-    /** Asks the leader, which does it or drops it: whoever wishes something asks again until it is so. */
+    /** A request to the leader, which appends it or drops it. The sender retries until it takes effect. */
     sealed interface Wish extends Message {
         @Override
         default long term() {
@@ -104,7 +114,7 @@ sealed interface Message {
         }
     }
 
-    /** @param entry with its tag */
+    /** @param entry the command, prefixed with its {@link ProposalId} */
     record Propose(byte[] entry) implements Wish {
     }
 
@@ -114,7 +124,7 @@ sealed interface Message {
     record Remove(int node) implements Wish {
     }
 
-    /** The node's member is to be a learner. */
+    /** Turns the node's member into a learner. */
     record Demote(int node) implements Wish {
     }
 }

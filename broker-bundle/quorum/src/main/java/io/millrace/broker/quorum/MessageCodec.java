@@ -10,14 +10,14 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Messages as bytes: a frame with a version, whom it is for, who sent it, and what it says. Every release ignores bytes
- * after the fields that it knows and drops messages of unknown types, so new fields go at the end and may be absent.
+ * The wire format of messages: a frame with the version, the recipient, the sender and the message. Every release
+ * ignores trailing bytes and drops messages of unknown types, so new fields go at the end and must be optional.
  */
 final class MessageCodec {
 
     private static final byte VERSION = 1;
 
-    /** @param to a copy of the log, so that nobody answers for the one that was on a lost disk */
+    /** @param to the recipient's member id, so that a node with a new disk never responds for its former member */
     record Letter(Uuid to, Member from, Message message) {
     }
 
@@ -33,21 +33,21 @@ final class MessageCodec {
         })).array();
     }
 
-    /** @throws IllegalArgumentException if it is no message, or one of another release */
+    /** @throws IllegalArgumentException if the bytes are malformed, or come from an incompatible release */
     static Letter decode(byte[] bytes) {
         byte[] content = Frame.next(ByteBuffer.wrap(bytes));
         if (content == null) {
-            throw new IllegalArgumentException(bytes.length + " bytes are no message");
+            throw new IllegalArgumentException("truncated or corrupt message of " + bytes.length + " bytes");
         }
         ByteBuffer from = ByteBuffer.wrap(content);
         try {
             byte version = from.get();
             if (version != VERSION) {
-                throw new IllegalArgumentException("a message has version " + version + ", and this release knows " + VERSION);
+                throw new IllegalArgumentException("unsupported message version " + version + "; this release supports " + VERSION);
             }
             return new Letter(Encoding.id(from), Encoding.member(from), message(from));
         } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("a message ends too early", tooShort);
+            throw new IllegalArgumentException("truncated message", tooShort);
         }
     }
 
@@ -139,13 +139,13 @@ final class MessageCodec {
             case 10 -> new Message.Remove(from.getInt());
             case 11 -> new Message.Missing(term, Encoding.stretch(from));
             case 12 -> new Message.Demote(from.getInt());
-            default -> throw new IllegalArgumentException("there is no message " + type);
+            default -> throw new IllegalArgumentException("unknown message type " + type);
         };
     }
 
     private static byte[] tagged(byte[] entry) {
         if (entry.length < Tag.SIZE) {
-            throw new IllegalArgumentException("a proposal has no tag");
+            throw new IllegalArgumentException("proposal without an id");
         }
         return entry;
     }

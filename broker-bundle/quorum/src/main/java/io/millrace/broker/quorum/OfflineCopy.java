@@ -5,7 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The log of a member that is not running, from which a new quorum can be made when the majority is lost for good. */
+/** The log of a stopped member. A new quorum can be created from it when the majority is permanently lost. */
 public final class OfflineCopy {
 
     private final Path directory;
@@ -18,7 +18,11 @@ public final class OfflineCopy {
         this.log = new RaftLog(content.snapshot(), content.log().entries(), new Rules());
     }
 
-    /** Changes nothing. @throws IOException if it is damaged before its last record */
+    /**
+     * Reads the log without modifying it.
+     *
+     * @throws IOException if it is damaged before its last record
+     */
     public static OfflineCopy read(Path directory) throws IOException {
         return new OfflineCopy(directory, Store.read(directory));
     }
@@ -31,7 +35,10 @@ public final class OfflineCopy {
         return log.members().all();
     }
 
-    /** Of the last entry. Of two logs, that with the higher term is newer; of equal terms, that with the higher index. */
+    /**
+     * Returns the term of the last entry. Of two logs, the one with the higher last term is more up to date; with equal
+     * terms, the one with the higher last index.
+     */
     public long lastTerm() {
         return log.lastTerm();
     }
@@ -40,13 +47,13 @@ public final class OfflineCopy {
         return log.last();
     }
 
-    /** Whether it may lack entries that it had acknowledged. */
+    /** Returns whether the log may lack entries that the member acknowledged. */
     public boolean isIncomplete() {
         Ballot ballot = content.ballot();
         return ballot.isIncomplete() || !content.log().isWhole() || log.end().isBefore(ballot.membership());
     }
 
-    /** Applies every entry: any of them may have been committed, though this member has not heard of that. */
+    /** Applies every entry, because any of them may have been committed without this member knowing. */
     public void replay(Machine machine) {
         Answers answers = new Answers(Answers.MOST);
         machine.restore(log.snapshot().index(), answers.restore(log.snapshot().bytes()));
@@ -61,8 +68,8 @@ public final class OfflineCopy {
     }
 
     /**
-     * Replaces the log by one that begins with that state, and whose only member is this one. After a crash there is
-     * the old log or the new one. The caller must keep the former members from ever talking to this one again.
+     * Replaces the log with one that starts from that state and has this member as its only voter. A crash leaves the
+     * old log or the new one. The caller must prevent the former members from ever talking to this one again.
      */
     public void restartAlone(byte[] state) throws IOException {
         try (Store store = Store.open(directory, self(), false, FileChannel::open)) {

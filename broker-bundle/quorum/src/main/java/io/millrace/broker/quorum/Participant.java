@@ -18,19 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what the {@link Raft} of this member says: writes, sends, and lets the machine apply. The quorum's thread has it, but for what is volatile.
+ * Executes the {@link Effects} of this member's {@link Raft}: writes to disk, sends messages and applies committed
+ * entries to the state machine. Confined to the quorum thread, except for the volatile fields.
  *
- * <p>If the disk fails, this is as if the process had died: what is not known to be there is forgotten, and after a while it begins again with what is.
+ * <p>A disk failure is treated like a crash: the driver discards all state that is not known to be durable, and later
+ * restarts from what is on disk.
  */
 final class Participant {
 
     private static final Logger LOG = LoggerFactory.getLogger(Participant.class);
     private static final long BEGINNING = System.nanoTime();
-    /** How often it is looked after those who wait for something. */
+    /** How often pending proposals, membership changes and resignations are checked. */
     private static final long PATIENCE_MS = 50;
-    /** After a snapshot that could not be written. */
+    /** The backoff after a snapshot could not be written. */
     private static final long SNAPSHOT_AGAIN_MS = 60_000;
-    /** A leader whose disk takes longer falls silent, and another one is elected. */
+    /** A leader whose write takes longer stops sending heartbeats, so that another leader is elected. */
     private static final long LONGEST_WRITE_MS = 3_000;
 
     private final Path folder;
@@ -45,12 +47,12 @@ final class Participant {
     private final Answers answers = new Answers(Answers.MOST);
     private final Wishes wishes = new Wishes();
     private final List<CompletableFuture<Void>> resignations = new ArrayList<>();
-    /** By member, as each said itself: newer than what the log has. */
+    /** The address that each member last reported for itself, which can be newer than the one in the log. */
     private final Map<Uuid, String> addresses = new HashMap<>();
     private Store store;
     private Raft raft;
     private long nextSnapshot = Long.MIN_VALUE;
-    /** While something is written; else null. */
+    /** Set while a write is in progress; otherwise null. */
     private volatile Presence presence;
     private volatile long applied;
     private volatile boolean isIncomplete;
@@ -68,7 +70,7 @@ final class Participant {
         this.acknowledgements = new AcknowledgementFile(folder);
         begin(store);
         restore();
-        // The members are known before the quorum's thread has taken its first step.
+        // Publish the members before the quorum thread takes its first step.
         view = new View(OptionalInt.empty(), view.term(), false, raft.log().members().all(), List.of());
     }
 
@@ -81,7 +83,7 @@ final class Participant {
         }
     }
 
-    /** In milliseconds since some beginning. */
+    /** Returns monotonic time in milliseconds. */
     static long now() {
         return (System.nanoTime() - BEGINNING) / 1_000_000;
     }
@@ -98,12 +100,12 @@ final class Participant {
         return isIncomplete;
     }
 
-    /** On any thread. */
+    /** May be called by any thread. */
     boolean isLeading() {
         return backing.confirms(view, now());
     }
 
-    /** When {@link #step} is to be called at the latest. */
+    /** Returns the latest time at which {@link #step} must be called. */
     long deadline() {
         boolean isAwaited = !proposals.isEmpty() || !wishes.isEmpty() || !resignations.isEmpty();
         return isAwaited ? Math.min(raft.deadline(), now() + PATIENCE_MS) : raft.deadline();
@@ -114,7 +116,7 @@ final class Participant {
             addresses.put(letter.from().id(), letter.from().address());
             raft.received(letter.from(), letter.message(), now());
         } else {
-            LOG.debug("a message is for {}, which was here before or never", letter.to());
+            LOG.debug("dropping a message for member {}, which is not this node's current member id", letter.to());
         }
     }
 
@@ -129,7 +131,7 @@ final class Participant {
     void remove(int node, CompletableFuture<Void> result) {
         Members members = raft.log().members();
         if (members.haveNode(node) && members.without(node).isEmpty()) {
-            result.completeExceptionally(new IllegalArgumentException("node " + node + " is the only voter; let another one vote first"));
+            result.completeExceptionally(new IllegalArgumentException("node " + node + " is the only voter; add another voter first"));
         } else {
             wishes.remove(node, result);
         }
@@ -147,7 +149,7 @@ final class Participant {
         resignations.add(result);
     }
 
-    /** All events that there were have been taken in. */
+    /** Advances Raft and executes its effects. Called after the pending events have been delivered. */
     void step() throws IOException {
         raft.tick(now());
         ask();
@@ -183,7 +185,7 @@ final class Participant {
         return true;
     }
 
-    /** @return what others were told meanwhile */
+    /** Writes the effects to disk, and returns the heartbeats that were exchanged during the write. */
     private Presence write(Effects effects) throws IOException {
         Presence there = raft.presence();
         List<Envelope> signs = there.signs().stream().map(sign -> new Envelope(current(sign.to()), sign.message())).toList();
@@ -214,7 +216,7 @@ final class Participant {
         }
     }
 
-    /** Any thread has it, before the quorum's thread does. */
+    /** Called by the receiving thread, before the message is queued for the quorum thread. */
     void arrived(Letter letter) {
         if (!letter.to().equals(self.id())) {
             return;
@@ -235,7 +237,7 @@ final class Participant {
         try {
             link.send(to, MessageCodec.encode(new Letter(to.id(), self, message)));
         } catch (RuntimeException lost) {
-            LOG.warn("a message to {} is lost: {}", to, lost.toString());
+            LOG.warn("cannot send a Raft message to {}: {}", to, lost.toString());
         }
     }
 
@@ -268,24 +270,24 @@ final class Participant {
         }
     }
 
-    /** Tells the machine and other threads what has changed. */
+    /** Publishes the current state to other threads, and notifies the state machine of a leader change. */
     private void show() {
         boolean leading = raft.leadership().filter(leadership -> applied >= leadership.since()).isPresent();
         OptionalInt leader = raft.leader().map(member -> OptionalInt.of(member.node())).orElse(OptionalInt.empty());
         View before = view;
-        // With a leader the log gets the new addresses, and what a member once said itself may be older than that.
+        // While there is a leader, new addresses reach the log, so a self-reported address may be the older one.
         view = new View(leader, raft.term(), leading, raft.log().members().all().stream()
                 .map(member -> leader.isEmpty() || leader.getAsInt() == member.node() ? current(member) : member).toList(), progress());
         if (raft.isIncomplete() != isIncomplete) {
             isIncomplete = raft.isIncomplete();
             if (isIncomplete) {
-                LOG.warn("{} may lack entries that this node acknowledged; until a leader has refilled it, this node counts only in elections in which all voters take part", folder);
+                LOG.warn("{} may lack entries that this node acknowledged; until a leader has repaired the log, this node's vote counts only in elections in which all voters take part", folder);
             } else {
-                LOG.info("{} is complete again", folder);
+                LOG.info("the metadata log in {} is complete again", folder);
             }
         }
         if (!leader.equals(before.leader()) || raft.term() != before.term() || leading != before.leading()) {
-            LOG.info("term {}: {}", raft.term(), leader.isEmpty() ? "no leader" : leading ? "this node leads" : "node " + leader.getAsInt() + " leads");
+            LOG.info("metadata quorum term {}: {}", raft.term(), leader.isEmpty() ? "no leader" : leading ? "this node is the leader" : "node " + leader.getAsInt() + " is the leader");
             machine.led(leader, raft.term(), leading);
         }
     }
@@ -298,14 +300,14 @@ final class Participant {
                 .orElseGet(() -> new Progress(member, raft.log().last(), now() + since1970, now() + since1970))).toList()).orElse(List.of());
     }
 
-    /** The disk has failed. */
+    /** Steps down after a disk failure. */
     void stepDown() {
         store.close();
         view = new View(OptionalInt.empty(), view.term(), false, view.members(), List.of());
         machine.led(view.leader(), view.term(), false);
     }
 
-    /** Tries to go on with what the disk has. */
+    /** Restarts from the state on disk. */
     void beginAgain() throws IOException {
         begin(Store.open(folder, self, store.isDoubtful(), channels));
         proposals.lookAgain(answers, now());
@@ -314,7 +316,7 @@ final class Participant {
     void close() {
         store.close();
         acknowledgements.close();
-        IllegalStateException closed = new IllegalStateException("the quorum is closed; whether it is or will be in force is unknown");
+        IllegalStateException closed = new IllegalStateException("the metadata quorum is closed; the change may or may not be committed");
         proposals.fail(closed);
         wishes.fail(closed);
         resignations.forEach(result -> result.complete(null));

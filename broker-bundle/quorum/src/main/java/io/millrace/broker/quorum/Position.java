@@ -1,6 +1,6 @@
 package io.millrace.broker.quorum;
 
-/** Where a log ends, ordered as Raft compares logs: by term, then by index. */
+/** The end of a log, ordered as Raft compares logs: by term, then by index. */
 record Position(long term, long index) {
 
     static final Position NONE = new Position(0, 0);

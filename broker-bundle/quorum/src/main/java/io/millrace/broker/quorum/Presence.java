@@ -6,8 +6,9 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a member says while it waits for its disk: that it is there. A write can take longer than others are patient. They would elect somebody else, whose disk may be no
- * quicker, and so on for ever. Thread-safe.
+ * The heartbeats and heartbeat responses that a member sends while it waits for an fsync. A write can take longer than
+ * the election timeout. Without them the others would elect a new leader, whose disk may be just as slow, and so on
+ * forever. Thread-safe.
  */
 final class Presence {
 
@@ -19,8 +20,8 @@ final class Presence {
     private volatile long promised = NEVER;
 
     /**
-     * @param leader whom the member follows; null if there is none
-     * @param signs  what it says as a leader, as often as one has to
+     * @param leader the leader that the member follows; null if there is none
+     * @param heartbeats the messages that it repeats at the heartbeat interval if it is the leader
      */
     Presence(long term, Uuid leader, List<Envelope> signs) {
         this.term = term;
@@ -32,7 +33,7 @@ final class Presence {
         return signs;
     }
 
-    /** One of the {@link #signs}, to be sent at that time. */
+    /** Returns one of the {@link #heartbeats}, stamped with its send time. */
     static Message stamped(Message sign, long now) {
         long round = Rounds.ofSign(now);
         return switch (sign) {
@@ -42,7 +43,7 @@ final class Presence {
         };
     }
 
-    /** To a message that the member itself will hear later. Says nothing of its log. */
+    /** Responds to a request that the member will process after the write. The response acknowledges no entries. */
     Optional<Message> answer(Member from, Message message, long now) {
         if ((message instanceof Message.Append || message instanceof Message.Piece) && message.term() == term && from.id().equals(leader)) {
             promised = now;
@@ -52,7 +53,10 @@ final class Presence {
         return Optional.empty();
     }
 
-    /** When the leader was told last that the member hears it. Until a while later nobody else gets its vote. */
+    /**
+     * Returns when the member last responded to that leader. It grants no vote to another member for the minimum
+     * election timeout after that.
+     */
     long heard(Member followed, long known) {
         return followed != null && followed.id().equals(leader) ? Math.max(known, promised) : known;
     }

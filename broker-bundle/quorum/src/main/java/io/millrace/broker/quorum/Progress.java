@@ -1,11 +1,11 @@
 package io.millrace.broker.quorum;
 
 /**
- * How far a member is, as the leader knows it; for {@code kafka-metadata-quorum describe}.
+ * A member's replication progress as the leader knows it, for {@code kafka-metadata-quorum describe}.
  *
- * @param end      index of the last entry that it has on stable storage
- * @param heard    when it last answered, in milliseconds since 1970; -1 if it did not yet
- * @param caughtUp when it last had all that the leader had, in milliseconds since 1970; -1 if it never had
+ * @param lastIndex the index of the last entry that it has on stable storage
+ * @param lastContact when it last responded, in epoch milliseconds; -1 if never
+ * @param lastCaughtUp when it last had the leader's whole log, in epoch milliseconds; -1 if never
  */
 public record Progress(Member member, long end, long heard, long caughtUp) {
 }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** What was proposed on this member and is not applied here yet. */
+/** The proposals made on this member that it has not applied yet. */
 final class Proposals {
 
     private static final long FIRST_PATIENCE_MS = 500;
@@ -38,10 +38,11 @@ final class Proposals {
     }
 
     /**
-     * Asks the leader for what it was not asked for, or did not do for a while: longer each time, since it may just have too much to do.
+     * Sends new proposals to the leader and retries pending ones. Retries back off exponentially, because the leader
+     * may just be overloaded.
      *
-     * @param leader   of that term
-     * @param leadsNow whether it is this member: what it takes into its log is there as long as it leads
+     * @param leader submits a proposal to the leader of that term
+     * @param isLeader whether this member is the leader; an entry that it appends then needs no retry in this term
      */
     void ask(Predicate<Message.Propose> leader, long term, boolean leadsNow, long now) {
         open.values().removeIf(proposal -> proposal.result.isDone());
@@ -56,8 +57,9 @@ final class Proposals {
     }
 
     /**
-     * This member may have lost what it had in memory, or has got a snapshot. What was applied meanwhile is among the answers, unless it was long ago; the
-     * others are asked for again, but not at once: a member that is behind since there is so much in the log would add to it.
+     * Rechecks the pending proposals after this member has lost its in-memory state or installed a snapshot. Those
+     * applied in the meantime are among the results, unless evicted. The rest are retried after the backoff: a member
+     * that lags because the log is busy would otherwise add to the load.
      */
     void lookAgain(Answers answers, long now) {
         open.forEach((tag, proposal) -> {
@@ -69,7 +71,7 @@ final class Proposals {
         });
     }
 
-    /** An entry was applied here. If it was proposed here, whoever did so hears of it. */
+    /** Completes the proposal for an applied entry, if it was made on this member. */
     void applied(Tag tag, boolean result) {
         Proposal proposal = open.remove(tag);
         if (proposal != null) {

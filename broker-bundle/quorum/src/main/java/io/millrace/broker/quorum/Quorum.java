@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in the agreement on one log. A majority of the voters has to be there for anything to change; what was applied is never lost as long as
- * a majority of them keeps its disks.
+ * This node's member of the Raft quorum, and the entry point of the package. A change needs a majority of the voters.
+ * An applied entry is never lost as long as a majority of the voters keep their disks.
  *
- * <p>Every method may be called by any thread and none waits for other members, but for {@link #close}, which waits for the quorum's thread. Futures are
- * completed by the quorum's thread: whoever goes on from there and may take long goes on elsewhere.
+ * <p>Thread-safe. No method waits for other members; only {@link #close} waits, for the quorum thread. That thread
+ * completes the futures, so slow continuations must run on another thread.
  */
 public final class Quorum implements AutoCloseable {
 
@@ -34,19 +34,21 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * A new cluster of one, which begins with that state; self leads at once. The machine is given the state with {@link Machine#restore}. Until this
-     * returns, {@link #isThere} can be false after a crash, and then nothing was decided.
+     * Bootstraps a new quorum with this member as its only voter and immediate leader. The initial state is passed to
+     * {@link StateMachine#restore}. After a crash during this call {@link #exists} may be false, and then nothing was
+     * committed.
      *
-     * @throws UncheckedIOException if the folder cannot be written, or has a log already
+     * @throws UncheckedIOException if the directory is not writable or already contains a log
      */
     public static Quorum found(Path folder, Member self, byte[] snapshot, Machine machine, Link link) {
         return create(folder, self, beginning(self, snapshot), Settings.STANDARD, machine, link);
     }
 
     /**
-     * An empty log that waits until a leader admits and fills it: some member is to be asked to {@link #admit} self. Only then the machine is called.
+     * Creates an empty log that waits for a leader to add this member and replicate to it. Some member must call
+     * {@link #addMember} for it. The state machine is not called before then.
      *
-     * @throws UncheckedIOException as {@link #found}
+     * @throws UncheckedIOException as {@link #bootstrap} does
      */
     public static Quorum join(Path folder, Member self, Machine machine, Link link) {
         return create(folder, self, Snapshot.NONE, Settings.STANDARD, machine, link);
@@ -61,15 +63,18 @@ public final class Quorum implements AutoCloseable {
             Store store = Store.create(folder, self, first, FileChannel::open);
             return new Quorum(folder, new Participant(folder, self, store, settings, FileChannel::open, machine, link));
         } catch (IOException refused) {
-            throw new UncheckedIOException("the quorum's log cannot be made: " + refused.getMessage(), refused);
+            throw new UncheckedIOException("cannot create the metadata log: " + refused.getMessage(), refused);
         }
     }
 
     /**
-     * A log that was there. The machine is given its newest snapshot; what came after that is applied when a leader says that it is committed.
+     * Opens an existing log and restores the state machine from the latest snapshot. Later entries are applied once a
+     * leader reports them as committed.
      *
-     * @param self its address may have changed, and the others learn it; its node and id are those of the folder
-     * @throws UncheckedIOException if the folder is damaged or another member's; the message names the file and the mend
+     * @param self this member. Its node id and member id must match the directory; a new address is passed on to the
+     *     other members
+     * @throws UncheckedIOException if the directory is damaged or belongs to another member; the message names the file
+     *     and the fix
      */
     public static Quorum open(Path folder, Member self, Machine machine, Link link) {
         return open(folder, self, Settings.STANDARD, FileChannel::open, machine, link);
@@ -80,50 +85,53 @@ public final class Quorum implements AutoCloseable {
             Store store = Store.open(folder, self, false, channels);
             return new Quorum(folder, new Participant(folder, self, store, settings, channels, machine, link));
         } catch (IOException refused) {
-            throw new UncheckedIOException("the quorum's log cannot be opened: " + refused.getMessage(), refused);
+            throw new UncheckedIOException("cannot open the metadata log: " + refused.getMessage(), refused);
         }
     }
 
-    /** Whether there is a log to {@link #open}. */
+    /** Returns whether the directory contains a log to {@link #open}. */
     public static boolean isThere(Path folder) {
         return self(folder).isPresent();
     }
 
     /**
-     * Whose copy of the log is there, as it was last opened: a node need not remember its id elsewhere. Whether it votes is known by {@link #members} only.
+     * Returns the member that owns the log, as of the last time it was opened, so a node need not store its member id
+     * elsewhere. Only {@link #members} knows whether it is a voter.
      *
-     * @throws UncheckedIOException if the folder is damaged
+     * @throws UncheckedIOException if the directory is damaged
      */
     public static Optional<Member> self(Path folder) {
         try {
             return Store.owner(folder);
         } catch (IOException damaged) {
-            throw new UncheckedIOException("the quorum's log cannot be opened: " + damaged.getMessage(), damaged);
+            throw new UncheckedIOException("cannot open the metadata log: " + damaged.getMessage(), damaged);
         }
     }
 
-    /** What a {@link Link} brought. Never blocks; refuses garbage with a log line. */
+    /** Accepts a message from the {@link Transport}. Never blocks; logs and drops a malformed message. */
     public void received(byte[] message) {
         try {
             Letter letter = MessageCodec.decode(message);
             participant.arrived(letter);
             thread.receive(() -> participant.received(letter), message.length);
         } catch (IllegalArgumentException garbage) {
-            LOG.warn("the quorum refuses a message: {}", garbage.getMessage());
+            LOG.warn("dropping an invalid Raft message: {}", garbage.getMessage());
         }
     }
 
     /**
-     * Any member may propose. The entry is sent to the leader, and again after a while or when another leads, until it was applied here. It is given to the
-     * machine once, unless thousands of others come between.
+     * Proposes an entry; works on any member. The entry is sent to the leader, and resent after a timeout or a leader
+     * change, until this member has applied it. The state machine gets it once, unless thousands of other entries are
+     * committed between two attempts.
      *
-     * @param entry 16 MB at most, not to be changed any more
-     * @return completes when the entry was applied <em>on this member</em>, with what the machine returned. Fails with a
-     *     {@link java.util.concurrent.TimeoutException} after the given time: then it is unknown whether it is or will be in force
+     * @param entry at most 16 MB; must not be modified afterwards
+     * @return a future that completes with the state machine's result once the entry is applied <em>on this
+     *     member</em>. After the timeout it fails with {@link java.util.concurrent.TimeoutException}, and the entry may
+     *     or may not be committed
      */
     public CompletableFuture<Boolean> propose(byte[] entry, Duration timeout) {
         if (entry.length > Settings.MAX_ENTRY) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException("an entry has " + entry.length + " bytes, more than " + Settings.MAX_ENTRY));
+            return CompletableFuture.failedFuture(new IllegalArgumentException("a metadata log entry of " + entry.length + " bytes exceeds the limit of " + Settings.MAX_ENTRY));
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -131,88 +139,102 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Adds that member, makes a learner a voter, or corrects an address; never takes a vote away. Works on any member by asking the leader. A new voter
-     * learns first and votes when it has caught up; it takes the place of the one with the same node and another id. No change is begun that would need the
-     * consent of voters who are away.
+     * Adds a member, promotes a learner or updates an address; never demotes. Works on any member, by forwarding to the
+     * leader. A new voter starts as a learner and is promoted once it has caught up. It replaces any member with the
+     * same node id. The leader starts no change that would need votes from unreachable voters.
      *
-     * @return completes when it is so, at once if it was; goes on trying until then, or until whoever waits cancels it or lets it time out
+     * @return a future that completes when the change is committed, or at once if none is needed. The change is retried
+     *     until then, or until the future is cancelled or times out
      */
     public CompletableFuture<Void> admit(Member member) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         return thread.ask(() -> participant.admit(member, result), 0, result);
     }
 
-    /** Takes the node's member away, as {@link #admit} adds it. Refused with an {@link IllegalArgumentException} for the only voter. */
+    /**
+     * Removes the node's member; otherwise like {@link #addMember}. Fails with {@link IllegalArgumentException} for the
+     * only voter.
+     */
     public CompletableFuture<Void> remove(int node) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         return thread.ask(() -> participant.remove(node, result), 0, result);
     }
 
-    /** Makes the node's member a learner, as {@link #admit} makes it a voter. Never completes for the only voter. */
+    /**
+     * Demotes the node's member to a learner; otherwise like {@link #addMember}. Never completes for the only voter.
+     */
     public CompletableFuture<Void> demote(int node) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         return thread.ask(() -> participant.demote(node, result), 0, result);
     }
 
-    /** That member has said where it listens now, which needs no majority, unlike a change of the log. */
+    /** Records the address that a member reported for itself. Unlike a membership change, this needs no majority. */
     public void locate(Member member) {
         thread.receive(() -> participant.locate(member), 0);
     }
 
-    /** Whether this member may have lost entries that it acknowledged, so that it counts only in unanimous elections until a leader has refilled its log. */
+    /**
+     * Returns whether this member may have lost entries that it acknowledged. Its vote then counts only in unanimous
+     * elections, until a leader has repaired its log.
+     */
     public boolean isIncomplete() {
         return participant.isIncomplete();
     }
 
-    /** By the newest entry that this member has, and without a leader at the addresses last heard of. Empty as long as nobody has admitted it. */
+    /**
+     * Returns the members according to this member's latest entry; without a leader, with their last reported
+     * addresses. Empty until this member has been added.
+     */
     public List<Member> members() {
         return participant.view().members();
     }
 
-    /** The node that leads as far as this member knows. */
+    /** Returns the node id of the leader, as far as this member knows. */
     public OptionalInt leader() {
         return participant.view().leader();
     }
 
     /**
-     * Whether this member leads, has applied all of before, and no other can have been elected. This ends in time also where the machine cannot be
-     * told, since the disk hangs or the process was paused.
+     * Returns whether this member is the leader, has applied all entries of earlier terms, and holds the leader lease.
+     * The lease expires on time even if the state machine cannot be notified, because the disk hangs or the process was
+     * paused.
      */
     public boolean isLeading() {
         return participant.isLeading();
     }
 
-    /** Why this member has left the quorum for as long as the process runs; empty if it has not. */
+    /** Returns the error that made this member leave the quorum until the next restart; empty if there is none. */
     public Optional<String> failure() {
         return Optional.ofNullable(thread.failure()).map(cause -> cause instanceof IllegalStateException ? cause.getMessage() : cause.toString());
     }
 
-    /** Rises with each election. */
+    /** Returns the current term, which increases with each election. */
     public long term() {
         return participant.view().term();
     }
 
-    /** Index of the last entry that the machine was given, alone or in a snapshot. */
+    /** Returns the index of the last entry applied to the state machine, directly or through a snapshot. */
     public long appliedIndex() {
         return participant.applied();
     }
 
-    /** On the leader, how far each member is; empty elsewhere. */
+    /** Returns the progress of each member; empty unless this member is the leader. */
     public List<Progress> progress() {
         return participant.view().progress();
     }
 
     /**
-     * Hands leadership over to the most advanced voter, for an orderly stop.
+     * Starts a leadership transfer to the most up-to-date voter, for a controlled shutdown.
      *
-     * @return completes when this member does not lead any more, or at once if it does not lead or no other can
+     * @return a future that completes when this member is no longer the leader, or at once if it is not the leader or
+     *     no other voter can take over
      */
     public CompletableFuture<Void> resign() {
         CompletableFuture<Void> result = new CompletableFuture<>();
         return thread.ask(() -> participant.resign(result), 0, result);
     }
 
-    /** Ends the thread. What was proposed and is not applied here fails with an {@link IllegalStateException}. */
+    /** Stops the quorum thread. Pending proposals fail with {@link IllegalStateException}. */
     @Override
     public void close() {
         thread.close();

@@ -9,19 +9,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one thread that has the {@link Participant}: gives it everything that has happened meanwhile, and then lets it take a step. */
+/** The event loop that owns the {@link RaftDriver}: delivers all queued events, then runs one step. */
 final class QuorumThread implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumThread.class);
-    /** Of messages that wait for the thread; then new ones are lost, as the network may lose them. */
+    /** The limit for queued messages. Further messages are dropped, which Raft tolerates like network loss. */
     private static final long MAX_WAITING = 128 << 20;
-    /** Of events that are answered with one write. */
+    /** The limit for the events that are handled with one write. */
     private static final long MAX_TAKEN = 32 << 20;
     private static final int EVENT_SIZE = 100;
     private static final long AFTER_FAILURE_MS = 1_000;
     private static final long REPORT_AGAIN_MS = 60_000;
 
-    /** @param isAsked whether somebody here waits for it; else it is a message */
+    /** @param isLocal whether it is a request with a waiting caller, rather than a message from another member */
     private record Event(Runnable what, int size, boolean isAsked) {
     }
 
@@ -40,27 +40,27 @@ final class QuorumThread implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("quorum").daemon().start(this::run);
     }
 
-    /** What ended the thread; null if nothing did. */
+    /** Returns the error that stopped the thread; null if there is none. */
     Throwable failure() {
         return failure;
     }
 
-    /** A message came. */
+    /** Queues a message from another member. */
     void receive(Runnable what, int size) {
         if (waiting.get() > MAX_WAITING) {
-            LOG.debug("too many messages wait; one is lost");
+            LOG.debug("the Raft message queue is full; dropping a message");
         } else if (!isClosed) {
             waiting.addAndGet(size);
             events.add(new Event(what, size, false));
         }
     }
 
-    /** Somebody asks for something, which fails if there is nobody to do it any more. */
+    /** Queues a local request. Its result fails if the quorum is closed. */
     <T> CompletableFuture<T> ask(Runnable what, int size, CompletableFuture<T> result) {
         events.add(new Event(what, size, true));
-        // In this order: the thread looks for the last time after it was closed.
+        // Check after queueing: the thread drains the queue one last time after it is closed.
         if (isClosed) {
-            result.completeExceptionally(new IllegalStateException("the quorum is closed"));
+            result.completeExceptionally(new IllegalStateException("the metadata quorum is closed"));
         }
         return result;
     }
@@ -78,15 +78,15 @@ final class QuorumThread implements AutoCloseable {
                 }
             }
         } catch (RuntimeException | Error defect) {
-            LOG.error("this node has left the metadata quorum of {} and leads nothing until it is restarted: {}", folder, defect.toString(), defect);
+            LOG.error("this node has left the metadata quorum ({}) and leads no partition until it is restarted: {}", folder, defect.toString(), defect);
             failure = defect;
             isClosed = true;
             participant.stepDown();
         } catch (InterruptedException ended) {
-            LOG.warn("the quorum of {} was interrupted, restart the node", folder);
+            LOG.warn("the metadata quorum thread for {} was interrupted; restart the node", folder);
             isClosed = true;
         } finally {
-            // Who asked for something is to hear that it fails; messages are of no use any more.
+            // Register the queued requests, so that close() fails them. Queued messages are dropped.
             events.stream().filter(Event::isAsked).forEach(event -> event.what.run());
             participant.close();
         }
@@ -115,11 +115,11 @@ final class QuorumThread implements AutoCloseable {
         event.what.run();
     }
 
-    /** A disk can be full for days, and is tried every second. */
+    /** Rate-limits the error: a disk can stay full for days, and is retried every second. */
     private void report(IOException broken) {
         long now = Participant.now();
         if (now >= nextReport) {
-            LOG.error("{} cannot be written; this node takes no part in the quorum until it can: {}", folder, broken.toString());
+            LOG.error("cannot write to {}; this node is out of the metadata quorum until a write succeeds: {}", folder, broken.toString());
             nextReport = now + REPORT_AGAIN_MS;
         }
     }
@@ -135,7 +135,7 @@ final class QuorumThread implements AutoCloseable {
                 participant.beginAgain();
                 return;
             } catch (IOException broken) {
-                LOG.debug("not yet", broken);
+                LOG.debug("cannot reopen the metadata log, will retry", broken);
             }
         }
     }

@@ -15,19 +15,24 @@ import java.util.random.RandomGenerator;
 import org.apache.kafka.common.Uuid;
 
 /**
- * One member's part in the agreement on the log, after Ongaro's thesis "Consensus: Bridging Theory and Practice": elections with a trial before them (9.6),
- * leaders that step down when they hear no majority (6.2), one change of members at a time (4.1), hand-over of leadership (3.10).
+ * The Raft consensus algorithm for one member, following Ongaro's thesis "Consensus: Bridging Theory and Practice":
+ * pre-vote (9.6), check quorum (6.2), single-server membership changes (4.1) and leadership transfer (3.10).
  *
- * <p>Unlike in the thesis, a disk may lose entries. A member that knows or is told of that is <em>incomplete</em> until a leader has refilled its log, and
- * counts only in unanimous elections meanwhile; see {@link Rules#isElected}.
+ * <p>Unlike in the thesis, a disk may lose entries. A member that detects such a loss, or learns of it from another, is
+ * <em>incomplete</em> until a leader has repaired its log. Until then its vote counts only in unanimous elections; see
+ * {@link Rules#isElected}.
  *
- * <p>Has no thread and no clock: one thread at a time calls it, with the time in milliseconds from any beginning. After any number of events,
- * {@link #effects} says what is to be written and sent, and {@link #stored} is to be called when it is on stable storage, before anything is sent.
+ * <p>This class has no thread and no clock. One thread at a time calls it and passes monotonic time in milliseconds.
+ * After any number of events, {@link #effects} returns what to write and send. The caller must call
+ * {@link #onPersisted} once the writes are on stable storage, before it sends anything.
  */
 final class Raft {
 
     private static final int MOST_DOUBLINGS = 3;
-    /** How many of the longest election timeouts the only voter waits for its learners: if it is incomplete, and after one has refused it. */
+    /**
+     * How long the only voter waits for its learners, in maximum election timeouts: when its log is incomplete, and
+     * after a learner has rejected its pre-vote.
+     */
     private static final int WAIT_IF_INCOMPLETE = 16;
     private static final int WAIT_AFTER_REFUSAL = 3;
 
@@ -42,19 +47,19 @@ final class Raft {
     private boolean isBallotNew;
     private long committed;
     private Role role;
-    /** Since a leader was there. */
+    /** The number of elections started since there last was a leader. */
     private int campaigns;
-    /** Until then a former leader may count on this member not to vote. */
+    /** Until this time, a former leader's lease may rely on this member not voting. */
     private long promisedUntil;
     private long learnersAwaitedUntil;
-    /** As in {@link Message.Appended}. */
+    /** See {@link Message.AppendEntriesResponse}. */
     private long repair;
-    /** The log is complete again as soon as it is written. */
+    /** Whether the log will be complete again once it is persisted. */
     private boolean isRepaired;
 
     /**
-     * @param committed what is known to be, such as what was applied before; at least what is in the snapshot
-     * @param known     what {@link #acknowledged} said at any time before
+     * @param commitIndex an index known to be committed, such as the last applied one; raised to the snapshot's index
+     * @param knownAcks any earlier result of {@link #acknowledged}
      */
     Raft(Member self, Settings settings, Rules rules, RandomGenerator random, Ballot ballot, RaftLog log, long committed, Map<Uuid, Long> known, long now) {
         this.self = self;
@@ -68,7 +73,7 @@ final class Raft {
         if (ballot.isIncomplete() || log.end().isBefore(ballot.membership()) || rules.hasLost(acknowledgedBy(self), log.last())) {
             beginRepair();
         }
-        // The process before this one may have answered a leader a moment ago.
+        // The previous process may have responded to a leader just before it stopped.
         this.promisedUntil = now + settings.shortestSilence();
         this.learnersAwaitedUntil = now + (isIncomplete() ? (long) WAIT_IF_INCOMPLETE * settings.longestSilence() : settings.shortestSilence());
         boolean isAlone = log.members().isMajority(voter -> voter.id().equals(self.id()));
@@ -83,12 +88,15 @@ final class Raft {
         return ballot.term();
     }
 
-    /** Whether the log may lack entries that this member acknowledged. */
+    /** Returns whether the log may lack entries that this member acknowledged. */
     boolean isIncomplete() {
         return ballot.isIncomplete();
     }
 
-    /** Up to where each voter is known to have acknowledged committed entries. A shorter log of that voter is an older copy. */
+    /**
+     * Returns, per voter, the highest committed index that it is known to have acknowledged. If that voter's log is
+     * shorter, it is a stale copy.
+     */
     Map<Uuid, Long> acknowledged() {
         return Collections.unmodifiableMap(acknowledged);
     }
@@ -112,7 +120,7 @@ final class Raft {
         isRepaired = false;
     }
 
-    /** The ballot is written before the log, so it may only say of the log what is on stable storage already. */
+    /** The election state is written before the log, so it may only describe entries that are already durable. */
     private void noteWrittenLog() {
         if (isRepaired) {
             isRepaired = false;
@@ -131,12 +139,12 @@ final class Raft {
         }
     }
 
-    /** Up to where every member has or will have the same entries as this one. */
+    /** Returns the commit index: every member has, or will have, the same entries up to it. */
     long committed() {
         return committed;
     }
 
-    /** Whom this member follows, or itself. */
+    /** Returns the current leader, which may be this member. */
     Optional<Member> leader() {
         return switch (role) {
             case Following following -> Optional.ofNullable(following.leader());
@@ -149,11 +157,12 @@ final class Raft {
         return role instanceof Leadership leadership ? Optional.of(leadership) : Optional.empty();
     }
 
-    /** When {@link #tick} is to be called at the latest. */
+    /** Returns the latest time at which {@link #tick} must be called. */
     long deadline() {
         return role.deadline();
     }
 
+    /** Handles an expired timer: check quorum on a leader, the election timeout on other members. */
     void tick(long now) {
         if (now < role.deadline()) {
             return;
@@ -169,7 +178,10 @@ final class Raft {
         }
     }
 
-    /** Longer after each election that nobody won: where disks are slow, candidates would get into each other's way for ever. */
+    /**
+     * Returns when a new randomized election timeout expires. The range grows after each failed election; with slow
+     * disks, candidates would otherwise split the vote forever.
+     */
     private long patience(long now) {
         return now + random.nextInt(settings.shortestSilence(), (settings.longestSilence() << Math.clamp(campaigns - 1, 0, MOST_DOUBLINGS)) + 1);
     }
@@ -214,7 +226,7 @@ final class Raft {
             learnersAwaitedUntil = Math.max(learnersAwaitedUntil, now + (long) WAIT_AFTER_REFUSAL * settings.longestSilence());
         }
         switch (message) {
-            case Message.Missing missing -> take(missing, now);
+            case Message.Missing missing -> handleMissingEntries(missing, now);
             case Message.Wish wish -> grant(wish, now);
             case Message.VoteRequest request -> answer(from, request, now);
             case Message.Vote vote when vote.election() == Election.TRIAL && vote.isGranted() -> counted(from, vote, now);
@@ -225,7 +237,7 @@ final class Raft {
                 if (message.term() == term()) {
                     inTerm(from, message, now);
                 } else if (message instanceof Message.Append || message instanceof Message.Piece) {
-                    // From a leader of the past, which learns of the new term with this.
+                    // The sender is a stale leader. This response carries the new term to it.
                     send(from, new Message.Appended(term(), 0, false, 0, 0, 0));
                 }
             }
@@ -235,8 +247,8 @@ final class Raft {
     private void inTerm(Member from, Message message, long now) {
         switch (message) {
             case Message.Vote vote -> counted(from, vote, now);
-            case Message.Append append -> take(from, append, now);
-            case Message.Piece piece -> take(from, piece, now);
+            case Message.Append append -> handleAppendEntries(from, append, now);
+            case Message.Piece piece -> handleInstallSnapshot(from, piece, now);
             case Message.Appended answer -> leadership().ifPresent(leading -> leading.answered(from, answer, now));
             case Message.Received answer -> leadership().ifPresent(leading -> leading.answered(from, answer, now));
             case Message.TakeOver _ when log.members().votes(self.id()) && role instanceof Following -> campaign(Election.HANDOVER, now);
@@ -294,18 +306,21 @@ final class Raft {
         send(from, new Message.Vote(term(), request.election(), isGranted, isIncomplete()));
     }
 
-    /** Nobody who was cut off, or removed, ends the term of a leader that is there. */
-    private boolean hasLeaderBut(Member candidate, long now) {
+    /** Leader stickiness: a partitioned or removed member must not depose a live leader. */
+    private boolean hasLeaderBut(Member requester, long now) {
         return switch (role) {
             case Leadership _ -> true;
             case Campaign _ -> false;
-            case Following following -> following.leader() != null && !following.leader().id().equals(candidate.id())
+            case Following following -> following.leader() != null && !following.leader().id().equals(requester.id())
                     && now - following.heard() < settings.shortestSilence();
         };
     }
 
-    /** Extending a log by what follows it in another one is as safe as a late message of a former leader, and acknowledges nothing. */
-    private void take(Message.Missing missing, long now) {
+    /**
+     * Extends the log with the entries that follow it in another member's log. This is as safe as a delayed
+     * AppendEntries from a former leader, and acknowledges nothing.
+     */
+    private void handleMissingEntries(Message.Missing missing, long now) {
         Stretch stretch = missing.stretch();
         if (leader().isPresent() || !log.end().equals(new Position(stretch.previousTerm(), stretch.previous()))) {
             return;
@@ -317,16 +332,16 @@ final class Raft {
             beginRepair();
         }
         log.accept(stretch, committed);
-        // The consents so far were given for another log, which may have named other voters.
+        // The votes so far were granted for a different log, which may have listed different voters.
         role = new Following(null, now, patience(now), null);
     }
 
-    private void take(Member leader, Message.Append append, long now) {
+    private void handleAppendEntries(Member leader, Message.Append append, long now) {
         campaigns = 0;
         role = new Following(leader, now, patience(now), null);
         Stretch stretch = append.stretch();
         if (!isIncomplete() && append.receipt() != null && rules.hasLost(append.receipt().matched(), log.last())) {
-            // An older copy of the directory may have forgotten its vote in this term, and any change of members.
+            // A stale copy of the directory may have lost its vote in this term, and any membership change.
             keep(ballot.voting(term(), leader.id()).having(new Position(term(), append.receipt().matched())));
             beginRepair();
         }
@@ -335,7 +350,7 @@ final class Raft {
         }
         if (log.accept(stretch, Math.max(committed, acknowledgedBy(self)))) {
             isRepaired |= isIncomplete() && rules.isRepaired(append, repair, log);
-            // What may follow here is not known to be the leader's.
+            // Entries after this batch are not known to match the leader's.
             committed = Math.max(committed, Math.min(append.committed(), stretch.end()));
             send(leader, new Message.Appended(term(), append.round(), true, stretch.end(), 0, repair));
         } else {
@@ -344,7 +359,7 @@ final class Raft {
         }
     }
 
-    private void take(Member leader, Message.Piece piece, long now) {
+    private void handleInstallSnapshot(Member leader, Message.Piece piece, long now) {
         Arrival arrival = role instanceof Following following && following.arrival() != null && following.arrival().isOf(piece) ? following.arrival()
                 : new Arrival(piece);
         role = new Following(leader, now, patience(now), arrival);
@@ -361,12 +376,12 @@ final class Raft {
         send(leader, new Message.Appended(term(), piece.round(), true, committed, 0, repair));
     }
 
-    /** @return whether this member leads and has taken it into the log; else it is to be asked for again */
+    /** Returns whether this member is the leader and has appended the request; if not, the caller must retry. */
     boolean grant(Message.Wish wish, long now) {
         return role instanceof Leadership leadership && leadership.grant(wish, now);
     }
 
-    /** The machine's state after an entry that was applied, so that the log up to there is not needed. */
+    /** Compacts the log, given the state machine's state at an applied index. */
     void compact(long applied, byte[] state, long now) {
         log.compact(applied, state, leadership().map(leading -> leading.needed(now)).orElse(applied), settings);
     }
@@ -375,7 +390,7 @@ final class Raft {
         messages.add(new Envelope(to, message));
     }
 
-    /** What is to be done, once. */
+    /** Returns and clears the pending writes and messages. */
     Effects effects(long now) {
         leadership().ifPresent(leading -> leading.speak(now, this::send));
         if (log.isWritten()) {
@@ -388,7 +403,7 @@ final class Raft {
         return effects;
     }
 
-    /** To be asked for before something is written. */
+    /** Returns the heartbeats to send during a write. Must be called before the write starts. */
     Presence presence() {
         return switch (role) {
             case Following following -> new Presence(term(), following.leader() == null ? null : following.leader().id(), List.of());
@@ -397,7 +412,12 @@ final class Raft {
         };
     }
 
-    /** What {@link #effects} said last is on stable storage. @param presence what was said meanwhile, since when nothing else was heard and nobody else could answer */
+    /**
+     * Records that the last {@link #effects} are on stable storage. Restarts the election timeout, because no message
+     * was processed during the write and no member could respond.
+     *
+     * @param heartbeats the heartbeats that were exchanged during the write
+     */
     void stored(Presence presence, long now) {
         noteWrittenLog();
         switch (role) {
@@ -405,7 +425,7 @@ final class Raft {
                     following.arrival());
             case Campaign campaign -> role = new Campaign(campaign.term(), campaign.election(), campaign.consents(), patience(now));
             case Leadership leading -> {
-                leading.stored(log.last());
+                leading.onPersisted(log.last());
                 committed = leading.committed();
             }
         }

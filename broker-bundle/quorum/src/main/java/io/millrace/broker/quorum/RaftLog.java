@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A member's copy of the log, in memory: its newest snapshot, and the entries from a little before it to the end. Remembers what of that is not on stable
- * storage yet.
+ * A member's in-memory copy of the log: the latest snapshot, and the entries from shortly before it to the end. Tracks
+ * which part is not on stable storage yet.
  */
 final class RaftLog {
 
@@ -17,13 +17,16 @@ final class RaftLog {
     private long baseTerm;
     private final List<Entry> entries;
     private final TreeMap<Long, Members> members = new TreeMap<>();
-    /** Of the entries that are not in the snapshot. */
+    /** The bytes of the entries after the snapshot. */
     private long size;
-    /** Up to here nothing has changed since it was last written. */
+    /** The log is unchanged up to this index since the last write. */
     private long written;
     private boolean isBegunAnew;
 
-    /** As it was written. A snapshot that is newer than its log came from a leader, and the process ended before the log was begun anew with it. */
+    /**
+     * Loads the stored log. If the snapshot is newer than the entries, it came from a leader, and the process stopped
+     * before it had rewritten the log file.
+     */
     RaftLog(Snapshot snapshot, Stretch stretch, Rules rules) {
         this.rules = rules;
         this.snapshot = snapshot;
@@ -38,7 +41,7 @@ final class RaftLog {
         }
     }
 
-    /** What follows from the entries and is kept for speed. */
+    /** Rebuilds the cached values that derive from the entries. */
     private void index() {
         members.clear();
         members.put(snapshot.index(), snapshot.members());
@@ -75,7 +78,7 @@ final class RaftLog {
         return !isBegunAnew && written == last();
     }
 
-    /** @return -1 if the entry is not there, or not any more */
+    /** Returns the term of that entry, or -1 if the entry does not exist or was compacted. */
     long term(long index) {
         if (index == base) {
             return baseTerm;
@@ -87,12 +90,12 @@ final class RaftLog {
         return entries.get((int) (index - base - 1));
     }
 
-    /** By the newest entry about them, which counts as soon as it is there. */
+    /** Returns the latest configuration. It takes effect as soon as it is appended, before it is committed. */
     Members members() {
         return members.lastEntry().getValue();
     }
 
-    /** Index of the entry that made them members; 0 if there is none. */
+    /** Returns the index of the latest configuration; 0 if there is none. */
     long membersSince() {
         return members.lastKey();
     }
@@ -107,9 +110,10 @@ final class RaftLog {
     }
 
     /**
-     * Takes a leader's entries. What is there and equal stays, with all that follows it: the message may be older than others that came before.
+     * Appends a leader's entries and truncates conflicting ones. Matching entries are kept, with all that follow them,
+     * because the request may have been overtaken by later ones.
      *
-     * @return whether it has the entry before them, so that it has all of them now
+     * @return whether the previous entry matches, so that the log now contains the whole batch
      */
     boolean accept(Stretch leaders, long committed) {
         if (leaders.previous() >= base && term(leaders.previous()) != leaders.previousTerm()) {
@@ -124,8 +128,8 @@ final class RaftLog {
             if (index <= last() && rules.conflict(term(index), entry.term())) {
                 if (index <= committed) {
                     throw new IllegalStateException("the leader's metadata lacks a change that this node knows to be committed (entry " + index + " of term " + term(index)
-                            + "; the leader's is of term " + entry.term() + "), as when a node was restored from a backup. To keep it, stop all nodes and run"
-                            + " 'millrace cluster recover' on this one; to give it up, run 'millrace cluster recover --rejoin' here");
+                            + "; the leader's is of term " + entry.term() + "), for example because a node was restored from a backup. To keep the change, stop all nodes and run"
+                            + " 'millrace cluster recover' on this one; to discard it, run 'millrace cluster recover --rejoin' here");
                 }
                 cut(index - 1);
             }
@@ -143,9 +147,10 @@ final class RaftLog {
     }
 
     /**
-     * Where to look next for what two logs have in common, if they differ at that entry: terms only rise in a log, so that whole terms can be passed over.
+     * Finds where to retry after two logs differ at that entry. Terms never decrease within a log, so whole terms can
+     * be skipped.
      *
-     * @return the last entry here, up to that one, whose term is not higher; one that is not there any more if that is not known
+     * @return the last index, up to the given one, whose term is not higher; a compacted index if that is unknown
      */
     long agreement(long index, long term) {
         long at = Math.min(index, last());
@@ -155,7 +160,7 @@ final class RaftLog {
         return at;
     }
 
-    /** The entries behind that one, at least one if there is any, and not many more bytes than that. */
+    /** Returns the entries after that index, up to about {@code maxBytes}, but at least one if there is any. */
     Stretch after(long previous, long end, int bytes) {
         List<Entry> some = new ArrayList<>();
         long left = bytes;
@@ -166,7 +171,7 @@ final class RaftLog {
         return new Stretch(previous, term(previous), some);
     }
 
-    /** Whether a snapshot would be smaller than what it replaces, which is what was applied. */
+    /** Returns whether the applied entries exceed both the snapshot threshold and the size of the last snapshot. */
     boolean isLong(long applied, Settings settings) {
         long worthIt = Math.max(settings.snapshotAfter(), snapshot.bytes().length);
         long replaced = size;
@@ -177,10 +182,10 @@ final class RaftLog {
     }
 
     /**
-     * This member's machine has made a snapshot of what it applied. A little of what is in it stays, and more for others that are about to need it: they
-     * would be given the whole snapshot otherwise.
+     * Replaces the applied entries with a snapshot of this member's state machine. A short tail is retained, and a
+     * longer one if followers still need it, so that they do not need InstallSnapshot.
      *
-     * @param needed where the log of the last of them ends
+     * @param minMatchIndex the last index of the slowest follower
      */
     void compact(long index, byte[] state, long needed, Settings settings) {
         snapshot = new Snapshot(index, term(index), membersAt(index), state);
@@ -196,7 +201,7 @@ final class RaftLog {
         index();
     }
 
-    /** A leader's snapshot takes the place of the entries. What follows it stays if it belongs to it. */
+    /** Installs a leader's snapshot. The entries after it are kept if the log matches its last index and term. */
     void install(Snapshot leaders) {
         if (term(leaders.index()) == leaders.term()) {
             entries.subList(0, (int) (leaders.index() - base)).clear();
@@ -210,12 +215,12 @@ final class RaftLog {
         index();
     }
 
-    /** Whether the newest snapshot is not written, and with it the log is to be written as a whole. */
+    /** Returns whether the latest snapshot is not written yet, so that the whole log file must be rewritten. */
     boolean isBegunAnew() {
         return isBegunAnew;
     }
 
-    /** What is to be written, behind the entry before it; null if there is nothing. From then on it counts as written. */
+    /** Returns the entries to write, and marks them as written; null if there are none. */
     Stretch unwritten() {
         Stretch stretch = isBegunAnew ? new Stretch(base, baseTerm, List.copyOf(entries))
                 : written < last() ? after(written, last(), Integer.MAX_VALUE) : null;

@@ -4,26 +4,26 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a member is in its term.
+ * A member's Raft role in its current term.
  *
  * <pre>
- * Following ── hears no leader ──► Campaign (trial) ── majority ──► Campaign (real) ── majority ──► Leadership
- *     ▲                                │                                │                             │
- *     └── a leader, or a newer term ───┴────────────────────────────────┴── or no majority is heard ──┘
+ * Follower ── election timeout ──► Candidate (pre-vote) ── majority ──► Candidate (vote) ── majority ──► Leader
+ *     ▲                                │                                    │                              │
+ *     └── a leader, or a higher term ──┴────────────────────────────────────┴──── or check quorum fails ───┘
  * </pre>
  */
 sealed interface Role permits Role.Following, Role.Campaign, Leadership {
 
-    /** When {@link Raft#tick} is to be called at the latest. */
+    /** Returns the latest time at which {@link Raft#tick} must be called. */
     long deadline();
 
-    /** Also learners and those that nobody has admitted. The leader is null if none was heard. */
+    /** Also the role of learners, and of members not yet added. The leader is null if unknown. */
     record Following(Member leader, long heard, long deadline, Arrival arrival) implements Role {
     }
 
     /**
-     * @param term     in which the member would lead
-     * @param consents by member, whether its log is incomplete
+     * @param term the term in which the member would be the leader
+     * @param votes the members that granted their vote, each with whether its log is incomplete
      */
     record Campaign(long term, Message.Election election, Map<Uuid, Boolean> consents, long deadline) implements Role {
 

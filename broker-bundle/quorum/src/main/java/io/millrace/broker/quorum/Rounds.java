@@ -1,8 +1,8 @@
 package io.millrace.broker.quorum;
 
 /**
- * The numbers of a leader's messages. Followers of every release echo them, so they carry the time of sending, from
- * which the leader's lease counts.
+ * The sequence numbers of a leader's requests. Followers of every release echo them, so they also encode the send time,
+ * from which the leader lease is measured.
  */
 final class Rounds {
 
@@ -14,7 +14,7 @@ final class Rounds {
         return Math.max(last + 1, now * PER_MILLISECOND);
     }
 
-    /** Negative, so that the refusal of a mere sign of life is never taken for news. */
+    /** Returns a negative round, so that the rejection of a plain heartbeat always counts as stale. */
     static long ofSign(long now) {
         return -now * PER_MILLISECOND;
     }

@@ -4,15 +4,18 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 
-/** The decisions of Raft on which its safety rests, each where it can be read, and where a simulation can take it wrongly to see that it matters. */
+/**
+ * The rules on which Raft's safety rests. Each is a method, so that it is easy to review, and so that the simulation
+ * can override it with a defect and prove that the defect is detected.
+ */
 class Rules {
 
-    /** One vote a term. */
+    /** A member votes at most once per term. */
     boolean mayVote(Ballot ballot, Uuid candidate) {
         return ballot.vote() == null || ballot.vote().equals(candidate);
     }
 
-    /** Whoever lacks what may be committed cannot lead. */
+    /** The election restriction: a candidate that lacks possibly committed entries cannot become the leader. */
     boolean isUpToDate(long last, long lastTerm, RaftLog log) {
         return lastTerm > log.lastTerm() || lastTerm == log.lastTerm() && last >= log.last();
     }
@@ -25,53 +28,56 @@ class Rules {
         return members.isMajority(consents.and(isIncomplete.negate())) || members.voters().stream().allMatch(consents);
     }
 
-    /** A log that lacks a change of members which this member once had may count the wrong voters. */
+    /** A log that has lost a membership change which this member once had may count the wrong voters. */
     boolean knowsMembers(Position end, Ballot ballot) {
         return !ballot.isIncomplete() || !end.isBefore(ballot.membership());
     }
 
-    /** Only learners can tell the only voter that it has lost entries. */
+    /** Only learners can reveal to the only voter that it has lost entries. */
     boolean asksLearners(Members members) {
         return members.voters().size() == 1;
     }
 
-    /** @param acknowledged up to where a member is known to have had the log that now ends at {@code last} */
+    /**
+     * @param acknowledged the highest index that the member is known to have had in the log that now ends at
+     *     {@code lastIndex}
+     */
     boolean hasLost(long acknowledged, long last) {
         return acknowledged > last;
     }
 
-    /** Whether a log that has accepted these entries has all that it can have lost. */
+    /** Returns whether a log that has accepted this request contains every entry that it may have lost. */
     boolean isRepaired(Message.Append append, long repair, RaftLog log) {
         Message.Receipt receipt = append.receipt();
         long end = append.stretch().end();
-        // A leader of an earlier release tells no more than what is committed.
+        // A leader of an earlier release sends only its commit index.
         return receipt == null ? end >= append.committed() && log.term(append.committed()) == append.term()
                 : receipt.repair() == repair && end >= receipt.repairEnd();
     }
 
-    /** A follower that refuses what it has acknowledged has lost it, and nothing is known of its log any more. */
+    /** A follower that rejects entries which it had acknowledged has lost them, so its match index is reset. */
     long matchedAfterRefusal(long matched, long agreement) {
         return agreement < matched ? 0 : matched;
     }
 
-    /** @param answered when the answer arrived, which may be long after the follower's election timeout began */
+    /** @param respondedAt when the response arrived, which may be long after the follower's election timeout started */
     long leaseEnd(long sent, long answered, Settings settings) {
         return sent + settings.shortestSilence();
     }
 
-    /** What a majority of the voters has. */
+    /** Returns the highest index stored on a majority of the voters: the candidate for the commit index. */
     long agreed(Members members, ToLongFunction<Member> end) {
         return members.agreed(end);
     }
 
-    /** Only entries that differ are cut off, with all that follows them. */
+    /** Only conflicting entries are truncated, together with all that follow them. */
     boolean conflict(long term, long leadersTerm) {
         return term != leadersTerm;
     }
 
     /**
-     * One change at a time, and only when the leader knows which members there are: without an entry committed in its term, a former leader's change
-     * could be in force elsewhere.
+     * Allows one membership change at a time, and only after the leader has committed an entry in its own term. Before
+     * that, a former leader's change could still be in effect elsewhere.
      */
     boolean mayChangeMembers(long committed, long membersSince, long leadershipSince) {
         return committed >= membersSince && committed >= leadershipSince;

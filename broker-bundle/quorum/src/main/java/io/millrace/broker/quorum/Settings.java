@@ -1,18 +1,18 @@
 package io.millrace.broker.quorum;
 
 /**
- * Times in milliseconds, sizes in bytes.
+ * Raft's timeouts in milliseconds and sizes in bytes.
  *
- * @param heartbeat      how often a leader is heard if nothing happens
- * @param shortestSilence after which a member looks for another leader, at the earliest; until then it gives nobody else its vote
- * @param longestSilence after which it does so at the latest, and after which a leader that hears no majority steps down
- * @param pieceSize      of a message's entries, if there are several, and of a snapshot's pieces
- * @param snapshotAfter  the log since the last snapshot is as long, and longer than that snapshot
- * @param keptSize       of the log before a snapshot, for members that are a little behind
+ * @param heartbeatInterval the time between an idle leader's heartbeats
+ * @param minElectionTimeout the lower bound of the election timeout; for this long after contact with its leader, a
+ *     member grants no vote to another
+ * @param maxElectionTimeout the upper bound of the election timeout, and the leader's check quorum timeout
+ * @param chunkSize the maximum size of a batch of several entries, and of a snapshot chunk
+ * @param snapshotThreshold a snapshot is taken when the log since the last one exceeds this and that snapshot's size
+ * @param retainedBytes how much of the log before a snapshot is retained for members that lag slightly
  */
 record Settings(int heartbeat, int shortestSilence, int longestSilence, int pieceSize, int snapshotAfter, int keptSize) {
 
     static final Settings STANDARD = new Settings(100, 300, 600, 1 << 20, 1 << 20, 1 << 18);
-    /** Of an entry. */
     static final int MAX_ENTRY = 16 << 20;
 }

@@ -14,9 +14,10 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A member's folder: {@code ballot} with whose it is, the term and the vote, {@code snapshot}, and {@code log} with the entries behind it. The ballot is
- * written last when the folder is made: without it there is nothing. The file {@code incomplete} is there while the log may lack acknowledged entries; it is
- * empty, so that it can be created on a full disk.
+ * A member's directory: {@code ballot} holds the owner, the term and the vote, {@code snapshot} the latest snapshot,
+ * and {@code log} the entries after it. {@code ballot} is written last when the directory is created, so without it
+ * there is no log. The file {@code incomplete} exists while the log may lack acknowledged entries; it is empty, so that
+ * it can be created on a full disk.
  */
 final class Store implements AutoCloseable {
 
@@ -27,7 +28,7 @@ final class Store implements AutoCloseable {
     private record Owned(Member self, Ballot ballot) {
     }
 
-    /** What a folder has. */
+    /** The content of a directory. */
     record Content(Member self, Ballot ballot, Snapshot snapshot, LogFile.Content log) {
     }
 
@@ -49,11 +50,11 @@ final class Store implements AutoCloseable {
         this.channels = channels;
     }
 
-    /** Begins a log with that snapshot. */
+    /** Creates a log that starts with that snapshot. */
     static Store create(Path folder, Member self, Snapshot first, Channels channels) throws IOException {
         Files.createDirectories(folder);
         if (owner(folder).isPresent()) {
-            throw new IOException(folder + " has a log already; open it, or delete the folder if other members have all that is in it");
+            throw new IOException(folder + " already contains a metadata log; open it, or delete the directory if other members have all its entries");
         }
         write(folder, first);
         Stretch nothing = new Stretch(first.index(), first.term(), List.of());
@@ -62,23 +63,24 @@ final class Store implements AutoCloseable {
         return store;
     }
 
-    /** @param isDoubtful whether a {@link #isDoubtful} store of this process had the folder before */
+    /** @param isSuspect whether this process last used the directory through a store that {@link #isSuspect} */
     static Store open(Path folder, Member self, boolean isDoubtful, Channels channels) throws IOException {
-        // A process that was killed may have renamed a file and not come to that.
+        // A killed process may have renamed a file without syncing the directory.
         DurableFile.syncFolder(folder);
         Content owned = read(folder);
         if (!owned.self.id().equals(self.id()) || owned.self.node() != self.node()) {
-            throw new IOException(folder + " is the log of " + owned.self + " and not of " + self + "; look at the configuration of the node's folders");
+            throw new IOException(folder + " contains the metadata log of " + owned.self + ", not of " + self + "; check the node's directory settings");
         }
         Path file = folder.resolve("log");
         LogFile.Content content = owned.log;
-        // Nothing tells a write that a crash interrupted from an acknowledged one that the disk lost; only a process whose own write failed knows.
+        // A write torn by a crash looks the same as an acknowledged write that the disk lost. Only a process whose own
+        // write failed knows the difference.
         Ballot ballot = content.isWhole() || isDoubtful ? owned.ballot : owned.ballot.incomplete(true);
         if (!content.isWhole()) {
             markIncomplete(folder, ballot);
             LogFile.cutOff(file, content.end());
         }
-        // A process that was killed may not have come to that, and what was read will be relied on.
+        // A killed process may not have synced the file, and this one will rely on what it has read.
         DurableFile.sync(file);
         LogFile log = isDoubtful ? newLog(folder, content.entries(), channels) : LogFile.open(file, content.mark(), channels);
         Store store = new Store(folder, self, ballot, owned.snapshot, content.entries(), log, channels);
@@ -88,13 +90,13 @@ final class Store implements AutoCloseable {
         return store;
     }
 
-    /** Changes nothing. */
+    /** Reads the directory without modifying it. */
     static Content read(Path folder) throws IOException {
         Owned owned = owned(folder);
         Snapshot snapshot = snapshot(folder);
         LogFile.Content log = LogFile.read(folder.resolve("log"));
         if (log.entries().previous() > snapshot.index()) {
-            throw new IOException(folder.resolve("snapshot") + " is older than the log beside it; " + MEND);
+            throw new IOException(folder.resolve("snapshot") + " is older than the log in the same directory; " + MEND);
         }
         return new Content(owned.self, owned.ballot, snapshot, log);
     }
@@ -109,26 +111,26 @@ final class Store implements AutoCloseable {
         return LogFile.replace(folder.resolve("log"), entries, ThreadLocalRandom.current().nextLong(), channels);
     }
 
-    /** Whose log it is; empty if there is none. */
+    /** Returns the member that owns the log; empty if there is no log. */
     static Optional<Member> owner(Path folder) throws IOException {
         try {
             return Optional.of(owned(folder).self);
-        } catch (NoSuchFileException nothing) {
+        } catch (NoSuchFileException e) {
             return Optional.empty();
         }
     }
 
-    /** As it was when the folder was opened. */
+    /** Returns the election state as of when the directory was opened. */
     Ballot ballot() {
         return ballot;
     }
 
-    /** As it was when the folder was opened. */
+    /** Returns the log as of when the directory was opened. */
     RaftLog log(Rules rules) {
         return new RaftLog(snapshot, entries, rules);
     }
 
-    /** Durable when it returns. If it fails the folder is to be opened again. */
+    /** Writes and syncs. After a failure the directory must be reopened. */
     void write(Effects effects) throws IOException {
         if (effects.ballot() != null) {
             write(effects.ballot());
@@ -143,7 +145,7 @@ final class Store implements AutoCloseable {
         }
     }
 
-    /** Whether a failure left it unknown what is on the disk. */
+    /** Returns whether a failure has left the content of the disk unknown. */
     boolean isDoubtful() {
         return log.isDoubtful();
     }
@@ -168,7 +170,7 @@ final class Store implements AutoCloseable {
             Member self = Encoding.member(from);
             long term = from.getLong();
             Uuid vote = Encoding.id(from);
-            // Earlier releases neither write nor read it.
+            // Earlier releases neither write nor read this field.
             Position membership = from.hasRemaining() ? new Position(from.getLong(), from.getLong()) : Position.NONE;
             return new Owned(self, new Ballot(term, vote.equals(Uuid.ZERO_UUID) ? null : vote, Files.exists(folder.resolve(INCOMPLETE)), membership));
         });
@@ -188,7 +190,7 @@ final class Store implements AutoCloseable {
         return read(folder.resolve("snapshot"), from -> new Snapshot(from.getLong(), from.getLong(), Members.read(from), Encoding.bytes(from)));
     }
 
-    /** Of a file that is replaced as a whole, so that it is never torn. */
+    /** Reads a file that is replaced atomically, and so is never torn. */
     private static <T> T read(Path file, Function<ByteBuffer, T> content) throws IOException {
         byte[] frame = Frame.next(ByteBuffer.wrap(Files.readAllBytes(file)));
         if (frame == null) {
@@ -197,11 +199,11 @@ final class Store implements AutoCloseable {
         try {
             ByteBuffer from = ByteBuffer.wrap(frame);
             if (from.get() != VERSION) {
-                throw new IOException(file + " was written by a newer release; run that one");
+                throw new IOException(file + " was written by a newer release; run that release");
             }
             return content.apply(from);
         } catch (BufferUnderflowException | IllegalArgumentException unreadable) {
-            throw new IOException(file + " is none of this release; " + MEND, unreadable);
+            throw new IOException(file + " has a format that this release cannot read; " + MEND, unreadable);
         }
     }
 

@@ -3,7 +3,7 @@ package io.millrace.broker.quorum;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** By what a proposal is known again in the log: it stands before the entry. The process's number is random. */
+/** Identifies a proposal in the log, as a prefix of its entry. The process id is random. */
 record Tag(long process, long number) {
 
     static final int SIZE = 2 * Long.BYTES;
@@ -17,7 +17,7 @@ record Tag(long process, long number) {
         return ByteBuffer.allocate(SIZE + entry.length).putLong(process).putLong(number).put(entry).array();
     }
 
-    /** What was proposed. */
+    /** Returns the proposed command, without the id. */
     static byte[] content(byte[] tagged) {
         return Arrays.copyOfRange(tagged, SIZE, tagged.length);
     }

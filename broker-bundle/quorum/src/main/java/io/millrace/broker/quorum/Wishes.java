@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Changes of the members that somebody waits for on this member. Each takes several steps, one after the other, and the leader is asked until all are done. */
+/**
+ * The membership changes that callers on this member are waiting for. A change can take several steps, so its request
+ * is resent to the leader until the change is complete.
+ */
 final class Wishes {
 
     private static final long PATIENCE_MS = 100;
@@ -34,7 +37,7 @@ final class Wishes {
         askAgain = 0;
     }
 
-    /** Asks the leader for the next step of each, if it is time. */
+    /** Sends each pending request to the leader, if the retry interval has passed. */
     void ask(Consumer<Message.Wish> leader, long now) {
         if (now >= askAgain) {
             open.removeIf(wish -> wish.result.isDone());
@@ -43,7 +46,11 @@ final class Wishes {
         }
     }
 
-    /** @param committed the members that there are now, for certain; those of an empty log are nobody's */
+    /**
+     * Completes the changes that are in effect.
+     *
+     * @param committed the committed configuration; ignored if empty, as it is in an empty log
+     */
     void check(Members committed) {
         if (!committed.all().isEmpty()) {
             open.stream().filter(wish -> wish.isDone.test(committed)).forEach(wish -> wish.result.complete(null));

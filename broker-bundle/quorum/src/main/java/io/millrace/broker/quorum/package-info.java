@@ -1,6 +1,16 @@
 /**
- * One durable order of entries on which a majority of nodes agrees (Raft), for those who have a log of it: the voters, and learners that follow. Knows
- * nothing of what an entry means. {@code Raft} decides and has no thread, clock, socket or file;
- * {@link io.millrace.broker.quorum.Quorum} does what it says.
+ * The metadata quorum: a replicated log based on Raft, with voters and learners. It does not interpret the entries.
+ *
+ * <ul>
+ *   <li>API: {@link Quorum}. The caller supplies a {@link StateMachine} and a {@link Transport}. {@link OfflineCopy}
+ *       reads a stopped member's log for disaster recovery.
+ *   <li>Algorithm, without threads, clocks or I/O: {@link Raft} (election timeout, pre-vote, voting, the follower side
+ *       of AppendEntries and InstallSnapshot), {@link Leader} (commit index, check quorum, membership changes,
+ *       leadership transfer), {@link ReplicaProgress} (replication to one follower), {@link RaftLog} and {@link Rules}
+ *       (safety).
+ *   <li>Execution: {@link QuorumThread} runs the {@link RaftDriver}, which performs the {@link Effects} of the
+ *       algorithm. {@link LastContact} tracks the leader lease.
+ *   <li>Formats: {@link Message} and {@link MessageCodec} on the wire, {@link Store} and {@link LogFile} on disk.
+ * </ul>
  */
 package io.millrace.broker.quorum;

@@ -4,16 +4,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Disks that keep only part of what they were given: a short file, a flipped bit, an older copy. Damage stays within
- * what is promised: another member has the lost entries, and the loss can be detected.
+ * Simulates disks that lose data: a truncated file, a flipped bit, a restored backup. The damage stays within the
+ * guarantees: another member has the lost entries, and the loss is detectable.
  */
 final class DiskDamage {
 
     private final RaftSimulation cluster;
     private final Map<SimulatedMember, SimulatedDisk> backups = new HashMap<>();
-    /** The disks that backups replaced, until the member has durably reacted to what its leader said. */
+    /** The disks that backups replaced, kept until the member has persisted its reaction to the leader's request. */
     private final Map<SimulatedMember, SimulatedDisk> replaced = new HashMap<>();
-    /** What the leader knew that the restored member had. */
+    /** The leader's match index for the restored member. */
     private long acknowledged;
     private boolean isPlanned;
     private boolean isOver;
@@ -29,7 +29,7 @@ final class DiskDamage {
         }
     }
 
-    /** Then no disk is lost as a whole: an election that needs every voter would wait for an operator. */
+    /** If enabled, no whole disk is lost: an election that needs every voter would then wait for an operator. */
     boolean isPlanned() {
         return isPlanned;
     }
@@ -53,7 +53,7 @@ final class DiskDamage {
 
     private void loseEnd(SimulatedMember victim, int entries) {
         RaftLog log = victim.disk.log(cluster.rules);
-        // The only voter waits for its learners only for a while, so what it loses may be lost for good.
+        // The only voter waits for its learners for a limited time, so its lost entries may be lost permanently.
         boolean isOnlyVoter = log.members().votes(victim.self.id()) && log.members().voters().size() == 1;
         if (victim.raft() == null || victim.isWriting() || isOnlyVoter || !replaced.isEmpty() || !hasAnotherVoterAll(victim, log)) {
             return;
@@ -70,7 +70,7 @@ final class DiskDamage {
                 && other.disk.log(cluster.rules).term(log.last()) == log.lastTerm());
     }
 
-    /** A backup is restored just when a leader can tell: nothing else distinguishes it from a member that is behind. */
+    /** Restores a backup only when the leader can detect it. Otherwise it looks exactly like a lagging member. */
     void arrives(SimulatedMember member, Message message) {
         SimulatedDisk backup = backups.get(member);
         if (isOver || backup == null || member.raft() == null || member.isWriting() || !replaced.isEmpty()
@@ -94,7 +94,7 @@ final class DiskDamage {
         }
     }
 
-    /** The leader's word is forgotten before it was written down, so the backup counts as never restored. */
+    /** The member restarted before it persisted what the leader reported, so the restore is undone. */
     void restarts(SimulatedMember member) {
         SimulatedDisk disk = replaced.remove(member);
         if (disk != null) {

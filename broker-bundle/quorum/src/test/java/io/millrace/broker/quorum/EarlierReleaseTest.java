@@ -12,7 +12,7 @@ import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** An incomplete member among members of a release that knows nothing of incomplete logs. */
+/** Tests an incomplete member among members of a release that does not know incomplete logs. */
 class EarlierReleaseTest {
 
     private static final Member SELF = new Member(1, new Uuid(0, 1), "one:1", true);
@@ -25,7 +25,7 @@ class EarlierReleaseTest {
                     new Stretch(1, 1, List.of()), new Rules()),
             0, Map.of(), 0);
 
-    /** As it arrives from a release that does not write the last bytes. */
+    /** Returns the message as sent by a release that does not write the last bytes. */
     private static Message without(int lastBytes, Message message) {
         byte[] frame = MessageCodec.encode(new Letter(SELF.id(), OTHER, message));
         return MessageCodec.decode(Frame.of(Arrays.copyOfRange(frame, Frame.HEADER, frame.length - lastBytes)).array())

@@ -15,13 +15,13 @@ class LeadershipTest {
     private static final Member OTHER = new Member(2, new Uuid(0, 2), "two:1", true);
     private static final Member THIRD = new Member(3, new Uuid(0, 3), "three:1", true);
 
-    /** Figure 8 of the Raft paper: a leader of term 3 may have another entry 2, and win the next election with it. */
+    /** Figure 8 of the Raft paper: a leader of term 3 may have a different entry 2, and win the next election. */
     @Test
     void entriesOfOlderTermsAreCommittedWithOneOfTheOwnTermOnly() {
         Stretch left = new Stretch(1, 1, List.of(new Entry(2, Entry.Kind.DATA, new byte[1])));
         RaftLog log = new RaftLog(new Snapshot(1, 1, new Members(List.of(SELF, OTHER, THIRD)), new byte[0]), left, new Rules());
         Leadership leadership = new Leadership(SELF.id(), 4, Settings.STANDARD, new Rules(), log, 1, 0);
-        leadership.stored(3);
+        leadership.onPersisted(3);
 
         leadership.answered(OTHER, new Message.Appended(4, 1, true, 2, 0, 0), 1);
         assertThat(leadership.committed()).isEqualTo(1);
@@ -60,7 +60,7 @@ class LeadershipTest {
         assertThat(raft.log().lastTerm()).isEqualTo(2);
     }
 
-    /** The lease of the leader that it answered before its restart depends on it. */
+    /** The lease of the leader that it responded to before the restart depends on this. */
     @Test
     void aMemberThatHasJustStartedVotesForNobody() {
         RaftLog log = new RaftLog(new Snapshot(1, 1, new Members(List.of(SELF, OTHER, THIRD)), new byte[0]), new Stretch(1, 1, List.of()), new Rules());

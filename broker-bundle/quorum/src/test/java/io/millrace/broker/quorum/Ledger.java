@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** A machine that keeps lines. One that it has is not written again, and what begins with a {@code !} is refused. */
+/** A state machine that stores lines. It ignores duplicates, and rejects lines that start with {@code !}. */
 final class Ledger implements Machine {
 
     private List<String> lines = new ArrayList<>();

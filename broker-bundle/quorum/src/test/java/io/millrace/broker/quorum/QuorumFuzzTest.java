@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A log to which anything has happened is read as it was up to some record, or refused with a line that names the file. Bytes that are no message are refused,
- * and a message is what was sent.
+ * A damaged log is either read correctly up to some record, or rejected with an error that names the file. Malformed
+ * messages are rejected, and valid ones survive a round trip.
  */
 public class QuorumFuzzTest {
 
@@ -97,7 +97,7 @@ public class QuorumFuzzTest {
             log = store.log(new Rules());
         } catch (IOException refused) {
             assertThat(refused.getMessage()).contains(file.toString());
-            assertThat(Files.readAllBytes(file)).as("what is not understood is not touched").isEqualTo(damaged);
+            assertThat(Files.readAllBytes(file)).as("a rejected file is not modified").isEqualTo(damaged);
             return;
         }
         List<Byte> found = new ArrayList<>();
@@ -111,7 +111,7 @@ public class QuorumFuzzTest {
         }
     }
 
-    /** What a checksum covers can be of another release. */
+    /** Content with a valid checksum can still come from another release. */
     private static void message(byte[] content) {
         try {
             Letter letter = MessageCodec.decode(Frame.of(content).array());

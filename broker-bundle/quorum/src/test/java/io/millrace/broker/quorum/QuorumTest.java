@@ -28,11 +28,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Some members in one process, whose messages go from one to the other at once. */
+/** Runs several members in one process, with immediate message delivery. */
 class QuorumTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);
-    /** Snapshots are common. */
+    /** Small sizes, so that snapshots are frequent. */
     private static final Settings SETTINGS = new Settings(100, 300, 600, 200, 1_000, 200);
 
     @TempDir
@@ -71,10 +71,10 @@ class QuorumTest {
         for (CompletableFuture<Boolean> each : proposed) {
             assertThat(each.get(30, TimeUnit.SECONDS)).isTrue();
         }
-        until("all have all", () -> ledgers.values().stream().allMatch(ledger -> ledger.lines().size() == 301));
+        until("every member has applied every entry", () -> ledgers.values().stream().allMatch(ledger -> ledger.lines().size() == 301));
         assertThat(ledgers.get(2).lines()).isEqualTo(ledgers.get(1).lines());
         assertThat(ledgers.get(3).lines()).isEqualTo(ledgers.get(1).lines());
-        until("the leader knows it", () -> quorums.get(leader()).progress().stream().allMatch(member -> member.end() == quorums.get(leader()).appliedIndex()));
+        until("the leader sees that all members have caught up", () -> quorums.get(leader()).progress().stream().allMatch(member -> member.end() == quorums.get(leader()).appliedIndex()));
         assertThat(quorums.get(leader()).progress()).allMatch(member -> System.currentTimeMillis() - member.caughtUp() < LONG.toMillis());
     }
 
@@ -92,9 +92,9 @@ class QuorumTest {
         open(dead);
 
         assertThat(propose(dead, "back")).isTrue();
-        until("the other one has applied it, too", () -> ledgers.get(other).lines().contains("back"));
+        until("the other member has applied the entry", () -> ledgers.get(other).lines().contains("back"));
         assertThat(ledgers.get(dead).lines()).hasSize(102).isEqualTo(ledgers.get(other).lines());
-        assertThat(ledgers.get(dead).restored()).as("the log did not reach back so far").isGreaterThan(1);
+        assertThat(ledgers.get(dead).restored()).as("snapshots restored, including one from InstallSnapshot").isGreaterThan(1);
     }
 
     @Test
@@ -133,7 +133,7 @@ class QuorumTest {
         three();
         int former = leader();
         quorums.get(former).resign().get(30, TimeUnit.SECONDS);
-        until("another leads", () -> quorums.values().stream().allMatch(quorum -> quorum.leader().orElse(former) != former));
+        until("another member is the leader", () -> quorums.values().stream().allMatch(quorum -> quorum.leader().orElse(former) != former));
         stop(former == 1 ? 2 : 1);
         propose(3, "after that");
     }
@@ -158,7 +158,7 @@ class QuorumTest {
         stop(3);
         quorums.get(1).remove(3).get(30, TimeUnit.SECONDS);
         open(3);
-        until("it knows", () -> !quorums.get(3).members().isEmpty() && quorums.get(3).members().stream().noneMatch(member -> member.node() == 3));
+        until("the member knows of its removal", () -> !quorums.get(3).members().isEmpty() && quorums.get(3).members().stream().noneMatch(member -> member.node() == 3));
         propose(1, "undisturbed");
     }
 
@@ -169,7 +169,7 @@ class QuorumTest {
         Member moved = member(2, 2).at("elsewhere:2");
         start(moved, Quorum.open(folder(2), moved, SETTINGS, FileChannel::open, ledger(2), this::send));
         assertThat(propose(2, "moved")).isTrue();
-        until("it is in the log", () -> quorums.get(1).members().contains(moved));
+        until("the new address is in the log", () -> quorums.get(1).members().contains(moved));
     }
 
     @Test
@@ -180,7 +180,7 @@ class QuorumTest {
         stop((left + 1) % 3 + 1);
         assertThatThrownBy(() -> quorums.get(left).propose(bytes("alone"), Duration.ofMillis(50)).get(30, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class).hasCauseInstanceOf(TimeoutException.class);
-        until("it steps down", () -> quorums.get(left).leader().isEmpty() && !ledgers.get(left).isLeading());
+        until("the leader steps down", () -> quorums.get(left).leader().isEmpty() && !ledgers.get(left).isLeading());
         CompletableFuture<Boolean> open = quorums.get(left).propose(bytes("later"), LONG);
         quorums.get(left).close();
         assertThatThrownBy(() -> open.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(IllegalStateException.class);
@@ -196,14 +196,14 @@ class QuorumTest {
 
         disk.left.set(30);
         CompletableFuture<Boolean> waits = quorums.get(1).propose(bytes("does not fit"), LONG);
-        until("it steps down", () -> quorums.get(1).leader().isEmpty());
+        until("the leader steps down", () -> quorums.get(1).leader().isEmpty());
         assertThat(waits).isNotDone();
         disk.left.set(1_000_000);
         assertThat(waits.get(30, TimeUnit.SECONDS)).isTrue();
 
         disk.isSyncBroken = true;
         waits = quorums.get(1).propose(bytes("not synced"), LONG);
-        until("it steps down again", () -> quorums.get(1).leader().isEmpty());
+        until("the leader steps down again", () -> quorums.get(1).leader().isEmpty());
         disk.isSyncBroken = false;
         assertThat(waits.get(30, TimeUnit.SECONDS)).isTrue();
 
@@ -221,13 +221,13 @@ class QuorumTest {
             stop(node);
             start(member(node, node), Quorum.open(folder(node), member(node, node), SETTINGS, disk, ledger(node), this::send));
         });
-        until("a majority follows one", () -> quorums.values().stream().anyMatch(Quorum::isLeading));
+        until("a leader holds the lease", () -> quorums.values().stream().anyMatch(Quorum::isLeading));
         int former = leader();
         disks.get(former).sync = new CompletableFuture<>();
         CompletableFuture<Boolean> waits = quorums.get(former).propose(bytes("waits for the disk"), LONG);
         try {
-            until("another one leads", () -> quorums.keySet().stream().anyMatch(node -> node != former && quorums.get(node).isLeading()));
-            until("the former one does not", () -> !quorums.get(former).isLeading());
+            until("another member is the leader", () -> quorums.keySet().stream().anyMatch(node -> node != former && quorums.get(node).isLeading()));
+            until("the former leader's lease has expired", () -> !quorums.get(former).isLeading());
             assertThat(waits).isNotDone();
         } finally {
             disks.get(former).sync.complete(null);
@@ -261,7 +261,7 @@ class QuorumTest {
             join(member);
             quorums.get(node - 1).admit(member).get(30, TimeUnit.SECONDS);
         }
-        until("all follow one", () -> quorums.values().stream().allMatch(quorum -> quorum.leader().isPresent() && quorum.members().size() == 3));
+        until("all members know the leader", () -> quorums.values().stream().allMatch(quorum -> quorum.leader().isPresent() && quorum.members().size() == 3));
     }
 
     private void found(String state) {
@@ -307,7 +307,7 @@ class QuorumTest {
 
     private int leader() {
         AtomicInteger leader = new AtomicInteger();
-        until("somebody leads", () -> {
+        until("a leader is elected", () -> {
             quorums.keySet().stream().filter(node -> ledgers.get(node).isLeading()).forEach(leader::set);
             return leader.get() != 0;
         });
@@ -337,7 +337,7 @@ class QuorumTest {
     private static void until(String what, BooleanSupplier condition) {
         long end = System.nanoTime() + LONG.toNanos();
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("it is in time so that %s", what).isLessThan(end);
+            assertThat(System.nanoTime()).as("timed out waiting until %s", what).isLessThan(end);
             LockSupport.parkNanos(100_000);
         }
     }

@@ -6,47 +6,47 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 
-/** What can be wrong on purpose, so that it is known that the simulation would find it. */
+/** Deliberate defects, which prove that the simulation would detect them. */
 enum RaftDefect {
     NONE,
-    /** A member gives its vote to everybody who asks. */
+    /** A member grants its vote to every candidate. */
     VOTES_TWICE,
-    /** A member does not remember after a power loss whom it gave its vote. */
+    /** A member forgets its vote after a power loss. */
     VOTE_NOT_STORED,
-    /** A member says that it has entries before they are on stable storage. */
+    /** A member acknowledges entries before they are on stable storage. */
     SENT_BEFORE_STORED,
-    /** Whoever asks for a vote gets it, whatever its log lacks. */
+    /** A candidate gets votes even if its log is not up to date. */
     ANY_LOG_WINS,
-    /** One voter fewer than a majority is enough. */
+    /** One voter fewer than a majority commits an entry. */
     MINORITY_COMMITS,
-    /** What learners have counts, too. */
+    /** Learners count towards the commit index. */
     LEARNERS_COUNT,
-    /** A follower keeps what it has, though the leader has something else. */
+    /** A follower keeps entries that conflict with the leader's. */
     CONFLICTS_STAY,
-    /** A follower cuts its log at every message, so that an old one removes what came after it. */
+    /** A follower truncates its log on every request, so a delayed request removes later entries. */
     ALWAYS_CUT,
-    /** Members change while the former change is not committed. */
+    /** A membership change starts before the previous one is committed. */
     CHANGES_OVERLAP,
-    /** Who waits for its disk says nothing, so that others elect somebody else. */
+    /** A member sends no heartbeats during an fsync, so the others elect a new leader. */
     SILENT_WRITES,
-    /** A node that lost its disk comes back as the member that it was, and nobody notices. */
+    /** A node that lost its disk returns with its former member id, undetected. */
     LOSS_NOT_TOLD,
-    /** A member cuts a damaged record off its log and goes on as a full voter. */
+    /** A member truncates a damaged record and remains a full voter. */
     CUT_NOT_MARKED,
-    /** A member that was restored from a backup goes on as a full voter, though its leader knows better. */
+    /** A member restored from a backup remains a full voter, although its leader knows of the loss. */
     LOSS_NOT_NOTICED,
-    /** Incomplete members never count, so that nobody is elected after all were damaged. */
+    /** Votes of incomplete members never count, so no leader is elected after all members were damaged. */
     INCOMPLETE_NEVER_COUNT,
     /** An incomplete member counts again as soon as it accepts anything from a leader. */
     REPAIRED_TOO_EARLY,
-    /** An incomplete member trusts the voters that the rest of its log names. */
+    /** An incomplete member trusts the voters listed in the rest of its log. */
     MEMBERS_FORGOTTEN,
-    /** A leader believes its memory more than a follower that refuses what it had acknowledged. */
+    /** A leader keeps the match index of a follower that rejects entries which it had acknowledged. */
     MATCH_NEVER_FALLS,
-    /** A leader trusts an answer for the longest election timeout from its arrival. */
+    /** A leader's lease runs for the maximum election timeout from the arrival of a response. */
     LEASE_FROM_ARRIVAL;
 
-    /** They do harm only when several things go wrong in one order. */
+    /** Defects that cause harm only when several faults occur in a particular order. */
     static final Set<RaftDefect> RARE = EnumSet.of(SENT_BEFORE_STORED, LEARNERS_COUNT, CHANGES_OVERLAP, SILENT_WRITES, LOSS_NOT_TOLD,
             CUT_NOT_MARKED, LOSS_NOT_NOTICED, REPAIRED_TOO_EARLY, MEMBERS_FORGOTTEN);
 

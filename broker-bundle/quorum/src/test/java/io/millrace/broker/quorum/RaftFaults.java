@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What befalls the nodes and the network, and an operator who wishes for other members all the time. */
+/** Injects node and network faults, and plays an operator who keeps requesting membership changes. */
 final class RaftFaults {
 
     private final RaftSimulation cluster;
@@ -12,9 +12,9 @@ final class RaftFaults {
     private final int lossPercent;
     private final int latePercent;
     private final int pace;
-    /** How often it is the leader that something happens to. */
+    /** How often a fault targets the leader. */
     private final int leadersPercent;
-    /** By node; false for a learner, missing for one that is to be removed. */
+    /** By node: true for a voter, false for a learner, absent for a node to remove. */
     private final Map<Integer, Boolean> wished = new HashMap<>();
     private long lastChange;
     private boolean isDiskLost;
@@ -84,7 +84,7 @@ final class RaftFaults {
                 cluster.in(cluster.random.nextInt(cluster.random.nextInt(3) == 0 ? 20 : 1_500), victim::start);
             }
             case 3 -> {
-                cluster.trace(null, "the power fails everywhere");
+                cluster.trace(null, "all nodes lose power");
                 cluster.members.forEach(member -> member.crash(true));
                 cluster.members.forEach(member -> cluster.in(cluster.random.nextInt(500), member::start));
             }
@@ -109,7 +109,7 @@ final class RaftFaults {
     }
 
     private void change(int node) {
-        // With one copy lost, the others are needed.
+        // After one disk is lost, all other members are needed.
         if (!isDiskLost) {
             lastChange = cluster.now();
             if (wished.remove(node) == null) {
@@ -120,10 +120,10 @@ final class RaftFaults {
         }
     }
 
-    /** Once, and when the others can do without: nobody promises more. */
+    /** Loses at most one disk, and only when the other members suffice; Raft guarantees no more. */
     private void loseDisk(SimulatedMember victim) {
         Members all = cluster.members.getFirst().raft() == null ? Members.NONE : cluster.members.getFirst().raft().log().members();
-        // A wish to remove another one may still be on its way.
+        // A request to remove another member may still be in flight.
         if (isDiskLost || cluster.damage.isPlanned() || cluster.now() < lastChange + 3_000 || all.voters().size() < 3 || !isAsWished() || cluster.members.stream().anyMatch(member -> member.raft() == null
                 || !member.raft().log().members().equals(all) || member.raft().committed() < member.raft().log().membersSince())) {
             return;
@@ -155,7 +155,7 @@ final class RaftFaults {
         cluster.in(100, this::operate);
     }
 
-    /** Whether a leader has the members that there should be, and everybody follows it. */
+    /** Returns whether a leader has the desired configuration. */
     boolean isAsWished() {
         return cluster.members.stream().filter(member -> member.raft() != null && member.raft().leadership().isPresent())
                 .anyMatch(leader -> cluster.members.stream().allMatch(member -> {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
-/** What holds after every event, whatever goes wrong. */
+/** Raft's safety properties, which must hold after every event, under any fault. */
 final class RaftInvariants {
 
     static final class Violation extends RuntimeException {
@@ -21,19 +21,19 @@ final class RaftInvariants {
     private record Voted(Uuid voter, long term) {
     }
 
-    /** @param term of the leader that committed it */
+    /** @param term the term of the leader that committed it */
     private record Committed(Entry entry, long term) {
     }
 
     private final Map<Long, Uuid> leaders = new HashMap<>();
     private final Map<Voted, Uuid> votes = new HashMap<>();
-    /** The first one is in the founder's snapshot. */
+    /** Indexed by log index. Entry 1 is in the bootstrap snapshot. */
     private final List<Committed> history = new ArrayList<>(Arrays.asList(null, null));
     private final Map<Long, Long> states = new HashMap<>();
-    /** By process: after a start everything is looked at again. */
+    /** The last checked index per process, so that everything is checked again after a restart. */
     private final Map<Raft, Long> checked = new HashMap<>();
 
-    /** A message leaves a member, so that others rely on it. */
+    /** Checks a message as it is sent, because other members rely on it from then on. */
     void sent(Member from, Member to, Message message) {
         if (message instanceof Message.Vote vote && vote.isGranted() && vote.election() != Message.Election.TRIAL) {
             oneVoteATerm(from.id(), vote.term(), to.id());
@@ -42,7 +42,7 @@ final class RaftInvariants {
         }
     }
 
-    /** A member has taken in events. */
+    /** Checks election safety and leader completeness after a member has processed events. */
     void decided(SimulatedMember member) {
         Raft raft = member.raft();
         raft.leadership().ifPresent(_ -> {
@@ -53,7 +53,7 @@ final class RaftInvariants {
                 throw new Violation("term %d has two leaders, one is %s", raft.term(), member);
             }
         });
-        committed(member);
+        checkCommitted(member);
     }
 
     void noLeaseOutlivesItsTerm(SimulatedMember member, List<SimulatedMember> all) {
@@ -78,17 +78,17 @@ final class RaftInvariants {
         for (long index = committed(); index > log.snapshot().index(); index--) {
             Committed committed = history.get((int) index);
             if (committed.term() < leader.raft().term() && log.term(index) != committed.entry().term()) {
-                throw new Violation("%s leads without entry %d, which was committed", leader, index);
+                throw new Violation("%s is the leader but lacks committed entry %d", leader, index);
             }
         }
     }
 
-    /** A member may have heard that more is committed. */
-    void committed(SimulatedMember member) {
+    /** Checks a member whose commit index may have advanced. */
+    void checkCommitted(SimulatedMember member) {
         Raft raft = member.raft();
         RaftLog log = raft.log();
         if (log.last() < raft.committed()) {
-            throw new Violation("%s lacks what it knows to be committed", member);
+            throw new Violation("the log of %s ends before its commit index", member);
         }
         long from = Math.max(checked.getOrDefault(raft, 0L), log.snapshot().index());
         for (long index = from + 1; index <= raft.committed(); index++) {
@@ -96,7 +96,7 @@ final class RaftInvariants {
             if (index == history.size()) {
                 history.add(new Committed(entry, raft.term()));
             } else if (index > history.size()) {
-                throw new Violation("%s committed %d before anybody committed %d", member, index, history.size());
+                throw new Violation("%s committed %d before any member committed %d", member, index, history.size());
             }
             Entry committed = history.get((int) index).entry();
             if (entry.term() != committed.term() || !Arrays.equals(entry.bytes(), committed.bytes())) {
@@ -106,11 +106,11 @@ final class RaftInvariants {
         checked.put(raft, raft.committed());
     }
 
-    /** A member's machine was given the next entry, or a snapshot. */
+    /** Checks state machine safety after a member has applied an entry or a snapshot. */
     void applied(SimulatedMember member, long index, long state) {
         Long before = states.putIfAbsent(index, state);
         if (before != null && before != state) {
-            throw new Violation("%s is in another state after entry %d than others were", member, index);
+            throw new Violation("the state of %s after entry %d differs from that of other members", member, index);
         }
     }
 

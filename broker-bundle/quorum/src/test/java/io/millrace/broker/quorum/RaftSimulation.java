@@ -10,16 +10,19 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 
-/** A cluster from its founding to the end of all trouble; another one for each seed. */
+/** A deterministic simulation of one cluster per seed, from bootstrap through faults to recovery. */
 final class RaftSimulation {
 
-    /** Small, so that snapshots and their pieces are common. */
+    /** Small, so that snapshots with several chunks are frequent. */
     private static final int PIECE = 100;
-    /** Where each takes as long as a write, there is nothing left to send in the end only if it can be long. */
+    /** With slow disks each chunk takes as long as a write, so followers catch up only if chunks are large. */
     private static final int SLOW_DISKS_PIECE = 10_000;
     private static final long TROUBLE_MS = 10_000;
     private static final long RECOVERY_MS = 20_000;
-    /** Far more than wait in a sound cluster. Where each answer brings another message, and the network doubles some, memory would end first. */
+    /**
+     * Far more than a healthy cluster queues. If each response triggers a new request and the network duplicates some,
+     * the simulation would otherwise run out of memory.
+     */
     private static final int MOST_WAITING = 50_000;
     private static final long STATE = 7;
 
@@ -37,7 +40,7 @@ final class RaftSimulation {
             : Long.compare(one.number, other.number));
     private final List<String> trace;
     private final RaftFaults faults;
-    /** Of disks that are always slow, such as busy ones; 0 for those that are seldom. */
+    /** The write time of disks that are always slow, such as busy ones; 0 for disks that are rarely slow. */
     private final int slowestWrite;
     private long now;
     private long events;
@@ -61,7 +64,7 @@ final class RaftSimulation {
         this.faults = new RaftFaults(this);
     }
 
-    /** @param trace gets a line of everything that happens; null if nobody reads it */
+    /** @param trace receives one line per event; null to disable tracing */
     static Optional<RuntimeException> play(long seed, RaftDefect defect, List<String> trace) {
         try {
             new RaftSimulation(seed, defect, trace).run();
@@ -82,11 +85,11 @@ final class RaftSimulation {
         trace(null, "no more faults");
         damage.end();
         faults.end();
-        until(faults::isAsWished, "the members are as they should be");
+        until(faults::isAsWished, "the desired configuration is reached");
         members.forEach(member -> member.propose(++proposals));
-        until(() -> members.stream().allMatch(SimulatedMember::isIdle), "everything that was proposed is applied");
-        until(() -> members.stream().allMatch(member -> member.applied() == invariants.committed()), "everybody has everything");
-        until(() -> members.stream().noneMatch(member -> member.raft().isIncomplete()), "everybody votes again");
+        until(() -> members.stream().allMatch(SimulatedMember::isIdle), "all proposals are applied");
+        until(() -> members.stream().allMatch(member -> member.applied() == invariants.committed()), "all members have applied all committed entries");
+        until(() -> members.stream().noneMatch(member -> member.raft().isIncomplete()), "no member is incomplete");
     }
 
     private void propose() {
@@ -101,7 +104,7 @@ final class RaftSimulation {
         long end = now + limit;
         while (!reached.getAsBoolean()) {
             if (now > end) {
-                throw new Violation("after %d ms without faults it is not so that %s: %s", limit, what, members);
+                throw new Violation("timed out after %d ms without faults, waiting until %s: %s", limit, what, members);
             }
             next();
         }
@@ -117,14 +120,14 @@ final class RaftSimulation {
         return now;
     }
 
-    /** How long a write takes. */
+    /** Returns the duration of a write. */
     long writing() {
         return slowestWrite > 0 ? slowestWrite / 4 + random.nextInt(slowestWrite) : random.nextInt(8) == 0 ? random.nextInt(100) : 1;
     }
 
     void in(long millis, Runnable what) {
         if (agenda.size() > MOST_WAITING) {
-            throw new Violation("messages multiply without end: %s", members);
+            throw new Violation("the number of messages grows without bound: %s", members);
         }
         agenda.add(new Event(now + millis, events++, what));
     }
@@ -149,7 +152,7 @@ final class RaftSimulation {
 
     void trace(SimulatedMember member, String what, Object... values) {
         if (trace != null) {
-            // Arrays are shown with a number that is another one each time.
+            // Remove the identity hash codes of arrays, which differ between runs.
             trace.add((String.format("%6d %s ", now, member == null ? "" : member) + String.format(what, values)).replaceAll("\\[B@\\w+", "..."));
         }
     }

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Members in all kinds of trouble, others for each seed. {@code -Dseeds=100000} plays more of them, {@code -Dseed=N} begins with that one. */
+/**
+ * Runs the simulation with different faults for each seed. {@code -Dseeds=100000} runs more seeds, and {@code -Dseed=N}
+ * sets the first one.
+ */
 @Tag(Suite.SEEDED)
 class RaftSimulationTest {
 
@@ -36,7 +39,10 @@ class RaftSimulationTest {
         assertThat(RaftSimulation.play(3076478723833L, RaftDefect.NONE, null)).isEmpty();
     }
 
-    /** Or else the tests above would prove nothing. Always the same seeds: among others a rare defect may not show, which says nothing of the product. */
+    /**
+     * Proves that the tests above can fail. The seeds are fixed: with other seeds a rare defect may not show, which
+     * would say nothing about the product.
+     */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     @Tag(Suite.SEARCH)
@@ -49,7 +55,7 @@ class RaftSimulationTest {
     void aSeedAlwaysMakesTheSameStory() {
         List<String> once = new ArrayList<>();
         List<String> again = new ArrayList<>();
-        // A member that is alone has little to tell.
+        // Use several seeds, because a single-member cluster produces few events.
         for (long seed = first; seed < first + 20; seed++) {
             RaftSimulation.play(seed, RaftDefect.NONE, once);
             RaftSimulation.play(seed, RaftDefect.NONE, again);

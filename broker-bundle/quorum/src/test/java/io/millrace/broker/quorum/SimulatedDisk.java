@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
 
-/** What a member finds when it starts again. */
+/** The state that survives a member's restart. */
 final class SimulatedDisk {
 
     private Ballot ballot = Ballot.NONE;
     private Ballot former = Ballot.NONE;
     private Snapshot snapshot = Snapshot.NONE;
     private Stretch log = Stretch.NONE;
-    /** Written now and then. */
+    /** Written only occasionally. */
     Map<Uuid, Long> acknowledged = Map.of();
 
     static SimulatedDisk founded(Snapshot snapshot) {
@@ -37,7 +37,7 @@ final class SimulatedDisk {
         write(effects, Integer.MAX_VALUE);
     }
 
-    /** The power is lost while something is written: of that there is what was written first. */
+    /** Simulates a power loss during a write: only a prefix of the write survives. */
     void tear(Effects effects, Random random, boolean isTailLeft) {
         int entries = effects.entries() == null ? 0 : effects.entries().entries().size();
         int steps = random.nextInt(4 + entries);
@@ -78,13 +78,17 @@ final class SimulatedDisk {
         acknowledged = copy.acknowledged;
     }
 
-    /** The last entries are gone. @param isNoticed whether a damaged record is left of them, as after a flipped bit */
+    /**
+     * Drops the last entries.
+     *
+     * @param isDetectable whether a damaged record remains, as after a flipped bit
+     */
     void loseEnd(int entries, boolean isNoticed) {
         log = new Stretch(log.previous(), log.previousTerm(), log.entries().subList(0, Math.max(0, log.entries().size() - entries)));
         ballot = ballot.incomplete(ballot.isIncomplete() || isNoticed);
     }
 
-    /** As when a file was renamed and its folder not synced. */
+    /** Simulates a file rename whose directory was not synced. */
     void forgetVote() {
         ballot = former;
     }

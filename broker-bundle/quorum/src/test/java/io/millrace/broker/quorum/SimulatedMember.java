@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/** A node: its disk, and the process on it if there is one, which does what {@link Quorum} does. */
+/** A simulated node: its disk and, while it runs, a process that behaves like {@link Quorum}. */
 final class SimulatedMember {
 
-    /** Few, so that some are forgotten. */
+    /** Small, so that some results are evicted. */
     private static final int ANSWERS = 20;
 
     final Member self;
@@ -61,7 +61,7 @@ final class SimulatedMember {
         in(0, this::step);
     }
 
-    /** The next write fails, and the process goes on with what was written before. */
+    /** Makes the next write fail. The process then restarts Raft from what was written before. */
     void failNextWrite() {
         isDiskBroken = true;
     }
@@ -89,7 +89,7 @@ final class SimulatedMember {
         in(millis, this::step);
     }
 
-    /** Null if no process runs. */
+    /** Returns null while the process is down. */
     Raft raft() {
         return raft;
     }
@@ -117,7 +117,7 @@ final class SimulatedMember {
         }
     }
 
-    /** As any member does for whoever wishes something: the leader is asked, if one is known. */
+    /** Forwards a request to the leader, if one is known, as a real member does. */
     void ask(Message.Wish wish) {
         enter(() -> raft.leader().ifPresent(leader -> ask(leader, wish)));
     }
@@ -138,7 +138,7 @@ final class SimulatedMember {
             presence.answer(from, message, cluster.now()).ifPresent(answer -> cluster.send(this, new Envelope(from, answer)));
         }
         enter(() -> {
-            cluster.trace(this, "hears from %d: %s", from.node(), message);
+            cluster.trace(this, "receives from %d: %s", from.node(), message);
             raft.received(from, message, cluster.now());
         });
     }
@@ -229,7 +229,7 @@ final class SimulatedMember {
     }
 
     private void apply() {
-        cluster.invariants.committed(this);
+        cluster.invariants.checkCommitted(this);
         RaftLog log = raft.log();
         if (log.snapshot().index() > applied) {
             applied = log.snapshot().index();
@@ -250,12 +250,12 @@ final class SimulatedMember {
             cluster.invariants.applied(this, applied, state);
         }
         if (log.isLong(applied, cluster.settings)) {
-            cluster.trace(this, "makes a snapshot of %d", applied);
+            cluster.trace(this, "takes a snapshot at %d", applied);
             raft.compact(applied, answers.before(snapshot(state)), cluster.now());
         }
     }
 
-    /** Long enough for several pieces. */
+    /** Returns a snapshot that is long enough for several chunks. */
     static byte[] snapshot(long state) {
         return ByteBuffer.allocate(50).putLong(state).array();
     }

@@ -12,12 +12,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A disk that has so much space left, which is shared by all files; what does not fit is written in part. */
+/** A disk with limited free space, shared by all files. A write that does not fit is partial. */
 final class SmallDisk implements Channels {
 
     final AtomicLong left;
     volatile boolean isSyncBroken;
-    /** A sync hangs until this is done. */
+    /** An fsync blocks until this completes. */
     volatile CompletableFuture<Void> sync = CompletableFuture.completedFuture(null);
 
     SmallDisk(long left) {

@@ -27,7 +27,7 @@ class StoreTest {
     private Path file;
     private int lastRecord;
 
-    /** Entries 2 to 6, each in a record of its own. */
+    /** Writes entries 2 to 6, one per record. */
     @BeforeEach
     void write() throws IOException {
         file = folder.resolve("log");
@@ -45,7 +45,7 @@ class StoreTest {
         for (int end = lastRecord; end < whole.length; end++) {
             Files.write(file, Arrays.copyOf(whole, end));
             try (Store store = open()) {
-                assertThat(store.log(new Rules()).last()).as("of %d bytes there are %d", whole.length, end).isEqualTo(5);
+                assertThat(store.log(new Rules()).last()).as("%d bytes truncated to %d", whole.length, end).isEqualTo(5);
                 store.write(entries(5, 1, 2));
             }
             assertThat(terms()).containsExactly(1, 1, 1, 1, 1, 2);
@@ -165,7 +165,7 @@ class StoreTest {
     @Test
     void theFolderOfAnotherMemberAndADamagedSnapshotAreRefused() throws IOException {
         assertThatThrownBy(() -> Store.open(folder, OTHER, false, FileChannel::open)).hasMessageContaining(OTHER.toString());
-        assertThatThrownBy(() -> Store.create(folder, SELF, BEGINNING, FileChannel::open)).hasMessageContaining("has a log already");
+        assertThatThrownBy(() -> Store.create(folder, SELF, BEGINNING, FileChannel::open)).hasMessageContaining("already contains a metadata log");
         Files.write(folder.resolve("snapshot"), new byte[] {1}, StandardOpenOption.WRITE);
         assertThatThrownBy(this::open).hasMessageContainingAll(folder.resolve("snapshot").toString(), "damaged");
     }
@@ -174,7 +174,7 @@ class StoreTest {
         return Store.open(folder, SELF, false, FileChannel::open);
     }
 
-    /** Of all entries, from the one that the log begins behind. */
+    /** Returns the terms of all entries, starting with the snapshot's. */
     private List<Integer> terms() throws IOException {
         try (Store store = open()) {
             RaftLog log = store.log(new Rules());
