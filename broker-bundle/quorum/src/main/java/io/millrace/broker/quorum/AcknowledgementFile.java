@@ -24,7 +24,7 @@ final class AcknowledgementFile {
     private static final long DELAY_MILLIS = 500;
 
     private final Path file;
-    private volatile Map<Uuid, Long> newest = Map.of();
+    private volatile Map<Uuid, Long> latest = Map.of();
     /** Guarded by the monitor. */
     private Map<Uuid, Long> written = Map.of();
     private boolean closed;
@@ -36,34 +36,34 @@ final class AcknowledgementFile {
     Map<Uuid, Long> read() {
         try {
             byte[] content = Frame.next(ByteBuffer.wrap(Files.readAllBytes(file)));
-            return content == null ? Map.of() : Encoding.indexes(ByteBuffer.wrap(content));
-        } catch (IOException | BufferUnderflowException unusable) {
-            LOG.debug("cannot read {}, ignoring it: {}", file, unusable.toString());
+            return content == null ? Map.of() : Encoding.readIndexes(ByteBuffer.wrap(content));
+        } catch (IOException | BufferUnderflowException e) {
+            LOG.debug("cannot read {}, ignoring it: {}", file, e.toString());
             return Map.of();
         }
     }
 
     /** Schedules a write. Called by one thread; does not block. */
-    void update(Map<Uuid, Long> now) {
-        if (!now.equals(newest)) {
-            newest = Map.copyOf(now);
+    void update(Map<Uuid, Long> indexes) {
+        if (!indexes.equals(latest)) {
+            latest = Map.copyOf(indexes);
             CompletableFuture.delayedExecutor(DELAY_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
                     .execute(this::write);
         }
     }
 
     private synchronized void write() {
-        Map<Uuid, Long> next = newest;
+        Map<Uuid, Long> next = latest;
         if (closed || next.equals(written)) {
             return;
         }
         try {
             Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-            Files.write(temporary, Frame.of(Encoding.bytes(to -> Encoding.write(to, next))).array());
+            Files.write(temporary, Frame.of(Encoding.bytes(out -> Encoding.write(out, next))).array());
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             written = next;
-        } catch (IOException failed) {
-            LOG.debug("cannot write {}: {}", file, failed.toString());
+        } catch (IOException e) {
+            LOG.debug("cannot write {}: {}", file, e.toString());
         }
     }
 

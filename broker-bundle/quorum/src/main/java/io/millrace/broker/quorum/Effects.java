@@ -10,12 +10,12 @@ import java.util.List;
  * @param entries the entries to write, which replace everything after their previous index; with a snapshot they are
  *     the whole log. Null if there are none
  */
-record Effects(Ballot ballot, Snapshot snapshot, Stretch entries, List<Envelope> messages) {
+record Effects(ElectionState electionState, Snapshot snapshot, EntryBatch entries, List<Envelope> messages) {
 
     record Envelope(Member to, Message message) {
     }
 
-    boolean isToBeWritten() {
-        return ballot != null || snapshot != null || entries != null;
+    boolean needsWrite() {
+        return electionState != null || snapshot != null || entries != null;
     }
 }

@@ -20,12 +20,12 @@ import org.apache.kafka.common.Uuid;
  */
 final class Encoding {
 
-    private static final int LONGEST_ADDRESS = 1_000;
+    private static final int MAX_ADDRESS_BYTES = 1_000;
 
     /** Writes to memory, so it cannot fail. */
     @FunctionalInterface
     interface Content {
-        void write(DataOutputStream to) throws IOException;
+        void write(DataOutputStream out) throws IOException;
     }
 
     private Encoding() {
@@ -35,99 +35,99 @@ final class Encoding {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             content.write(new DataOutputStream(bytes));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException("cannot write to an in-memory buffer", impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write to an in-memory buffer", e);
         }
         return bytes.toByteArray();
     }
 
-    static void write(DataOutputStream to, byte[] bytes) throws IOException {
-        to.writeInt(bytes.length);
-        to.write(bytes);
+    static void write(DataOutputStream out, byte[] bytes) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
     }
 
-    static byte[] bytes(ByteBuffer from) {
-        int length = from.getInt();
-        if (length < 0 || length > from.remaining()) {
-            throw new IllegalArgumentException("invalid length " + length + ", with " + from.remaining() + " bytes remaining");
+    static byte[] bytes(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new IllegalArgumentException("invalid length " + length + ", with " + in.remaining() + " bytes remaining");
         }
         byte[] bytes = new byte[length];
-        from.get(bytes);
+        in.get(bytes);
         return bytes;
     }
 
-    static void write(DataOutputStream to, Uuid id) throws IOException {
-        to.writeLong(id.getMostSignificantBits());
-        to.writeLong(id.getLeastSignificantBits());
+    static void write(DataOutputStream out, Uuid id) throws IOException {
+        out.writeLong(id.getMostSignificantBits());
+        out.writeLong(id.getLeastSignificantBits());
     }
 
-    static Uuid id(ByteBuffer from) {
-        return new Uuid(from.getLong(), from.getLong());
+    static Uuid readId(ByteBuffer in) {
+        return new Uuid(in.getLong(), in.getLong());
     }
 
-    static void write(DataOutputStream to, Member member) throws IOException {
-        to.writeInt(member.node());
-        write(to, member.id());
-        write(to, member.address().getBytes(StandardCharsets.UTF_8));
-        to.writeBoolean(member.votes());
+    static void write(DataOutputStream out, Member member) throws IOException {
+        out.writeInt(member.node());
+        write(out, member.id());
+        write(out, member.address().getBytes(StandardCharsets.UTF_8));
+        out.writeBoolean(member.isVoter());
     }
 
-    static Member member(ByteBuffer from) {
-        int node = from.getInt();
-        Uuid id = id(from);
-        byte[] address = bytes(from);
-        if (address.length > LONGEST_ADDRESS) {
+    static Member readMember(ByteBuffer in) {
+        int node = in.getInt();
+        Uuid id = readId(in);
+        byte[] address = bytes(in);
+        if (address.length > MAX_ADDRESS_BYTES) {
             throw new IllegalArgumentException("member address is too long: " + address.length + " bytes");
         }
-        return new Member(node, id, new String(address, StandardCharsets.UTF_8), from.get() != 0);
+        return new Member(node, id, new String(address, StandardCharsets.UTF_8), in.get() != 0);
     }
 
-    static void write(DataOutputStream to, Stretch stretch) throws IOException {
-        to.writeLong(stretch.previous());
-        to.writeLong(stretch.previousTerm());
-        to.writeInt(stretch.entries().size());
-        for (Entry entry : stretch.entries()) {
-            to.writeLong(entry.term());
-            to.writeByte(entry.kind().ordinal());
-            write(to, entry.bytes());
+    static void write(DataOutputStream out, EntryBatch batch) throws IOException {
+        out.writeLong(batch.prevLogIndex());
+        out.writeLong(batch.prevLogTerm());
+        out.writeInt(batch.entries().size());
+        for (Entry entry : batch.entries()) {
+            out.writeLong(entry.term());
+            out.writeByte(entry.kind().ordinal());
+            write(out, entry.bytes());
         }
     }
 
-    static Stretch stretch(ByteBuffer from) {
-        long previous = from.getLong();
-        long previousTerm = from.getLong();
-        int count = from.getInt();
+    static EntryBatch readBatch(ByteBuffer in) {
+        long prevLogIndex = in.getLong();
+        long prevLogTerm = in.getLong();
+        int count = in.getInt();
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            Entry entry = new Entry(from.getLong(), value(Entry.Kind.values(), from.get()), bytes(from));
+            Entry entry = new Entry(in.getLong(), byOrdinal(Entry.Kind.values(), in.get()), bytes(in));
             if (entry.kind() == Entry.Kind.MEMBERS) {
                 Members.read(ByteBuffer.wrap(entry.bytes()));
             }
             entries.add(entry);
         }
-        return new Stretch(previous, previousTerm, entries);
+        return new EntryBatch(prevLogIndex, prevLogTerm, entries);
     }
 
-    static void write(DataOutputStream to, Map<Uuid, Long> indexes) throws IOException {
-        to.writeInt(indexes.size());
+    static void write(DataOutputStream out, Map<Uuid, Long> indexes) throws IOException {
+        out.writeInt(indexes.size());
         for (Map.Entry<Uuid, Long> index : new TreeMap<>(indexes).entrySet()) {
-            write(to, index.getKey());
-            to.writeLong(index.getValue());
+            write(out, index.getKey());
+            out.writeLong(index.getValue());
         }
     }
 
-    static Map<Uuid, Long> indexes(ByteBuffer from) {
+    static Map<Uuid, Long> readIndexes(ByteBuffer in) {
         Map<Uuid, Long> indexes = new HashMap<>();
-        for (int left = from.getInt(); left > 0; left--) {
-            indexes.put(id(from), from.getLong());
+        for (int remaining = in.getInt(); remaining > 0; remaining--) {
+            indexes.put(readId(in), in.getLong());
         }
         return indexes;
     }
 
-    static <T> T value(T[] values, int number) {
-        if (number < 0 || number >= values.length) {
-            throw new IllegalArgumentException("unknown " + values.getClass().componentType().getSimpleName() + " " + number);
+    static <T> T byOrdinal(T[] values, int ordinal) {
+        if (ordinal < 0 || ordinal >= values.length) {
+            throw new IllegalArgumentException("unknown " + values.getClass().componentType().getSimpleName() + " " + ordinal);
         }
-        return values[number];
+        return values[ordinal];
     }
 }

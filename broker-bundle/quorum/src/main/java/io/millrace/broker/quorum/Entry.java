@@ -11,18 +11,18 @@ record Entry(long term, Kind kind, byte[] bytes) {
     /** The ordinals are written to files and messages; do not reorder. */
     enum Kind {
         /** The first entry of a leader's term. A leader may commit by counting replicas only for its own term. */
-        LEADERSHIP,
+        NO_OP,
         DATA,
         MEMBERS
     }
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
-    static Entry leadership(long term) {
-        return new Entry(term, Kind.LEADERSHIP, NOTHING);
+    static Entry noOp(long term) {
+        return new Entry(term, Kind.NO_OP, EMPTY);
     }
 
     static Entry of(long term, Members members) {
-        return new Entry(term, Kind.MEMBERS, members.encoded());
+        return new Entry(term, Kind.MEMBERS, members.encode());
     }
 }

@@ -33,62 +33,62 @@ final class LogFile implements AutoCloseable {
      * @param end the byte position after the last intact record
      * @param isIntact whether the file ends at that position
      */
-    record Content(Stretch entries, long mark, int end, boolean isWhole) {
+    record Content(EntryBatch entries, long marker, int end, boolean isIntact) {
     }
 
     private final Path file;
     private final FileChannel channel;
-    private final long mark;
-    private boolean isDoubtful;
+    private final long marker;
+    private boolean isSuspect;
 
-    private LogFile(Path file, FileChannel channel, long mark) {
+    private LogFile(Path file, FileChannel channel, long marker) {
         this.file = file;
         this.channel = channel;
-        this.mark = mark;
+        this.marker = marker;
     }
 
     /** Opens the file for appending. */
-    static LogFile open(Path file, long mark, Channels channels) throws IOException {
-        FileChannel channel = channels.open(file, StandardOpenOption.WRITE);
+    static LogFile open(Path file, long marker, FileOpener opener) throws IOException {
+        FileChannel channel = opener.open(file, StandardOpenOption.WRITE);
         channel.position(channel.size());
-        return new LogFile(file, channel, mark);
+        return new LogFile(file, channel, marker);
     }
 
     /** Atomically replaces the file's content with these entries. A crash leaves the old file or the new one. */
-    static LogFile replace(Path file, Stretch whole, long mark, Channels channels) throws IOException {
+    static LogFile replace(Path file, EntryBatch batch, long marker, FileOpener opener) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".tmp");
-        FileChannel channel = channels.open(next, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
-        LogFile written = new LogFile(file, channel, mark);
+        FileChannel channel = opener.open(next, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        LogFile written = new LogFile(file, channel, marker);
         try {
             int from = 0;
             int size = 0;
-            for (int to = 0; to < whole.entries().size(); to++) {
-                size += whole.entries().get(to).bytes().length;
+            for (int to = 0; to < batch.entries().size(); to++) {
+                size += batch.entries().get(to).bytes().length;
                 if (size > FRAME_SIZE) {
-                    written.write(part(whole, from, to + 1));
+                    written.write(slice(batch, from, to + 1));
                     from = to + 1;
                     size = 0;
                 }
             }
-            written.write(part(whole, from, whole.entries().size()));
+            written.write(slice(batch, from, batch.entries().size()));
             channel.force(true);
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             DurableFile.syncFolder(file.getParent());
             return written;
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException e) {
             channel.close();
-            throw failed;
+            throw e;
         }
     }
 
-    private static Stretch part(Stretch whole, int from, int to) {
-        return new Stretch(whole.previous() + from, from == 0 ? whole.previousTerm() : whole.entries().get(from - 1).term(), whole.entries().subList(from, to));
+    private static EntryBatch slice(EntryBatch batch, int from, int to) {
+        return new EntryBatch(batch.prevLogIndex() + from, from == 0 ? batch.prevLogTerm() : batch.entries().get(from - 1).term(), batch.entries().subList(from, to));
     }
 
-    private void write(Stretch stretch) throws IOException {
+    private void write(EntryBatch batch) throws IOException {
         ByteBuffer frame = Frame.of(Encoding.bytes(to -> {
-            to.writeLong(mark);
-            Encoding.write(to, stretch);
+            to.writeLong(marker);
+            Encoding.write(to, batch);
         }));
         while (frame.hasRemaining()) {
             channel.write(frame);
@@ -96,26 +96,26 @@ final class LogFile implements AutoCloseable {
     }
 
     /** Appends and syncs. After a failure the file is unchanged, or {@link #isSuspect} is true. */
-    void append(Stretch stretch) throws IOException {
+    void append(EntryBatch batch) throws IOException {
         long before = channel.position();
-        isDoubtful = true;
+        isSuspect = true;
         try {
-            write(stretch);
-        } catch (IOException refused) {
+            write(batch);
+        } catch (IOException e) {
             channel.truncate(before);
-            isDoubtful = false;
-            throw refused;
+            isSuspect = false;
+            throw e;
         }
         channel.force(true);
-        isDoubtful = false;
+        isSuspect = false;
     }
 
     /**
      * Returns whether a write or fsync failed in a way that may have left readable data only in the page cache, even
      * after a later fsync. The file must then be replaced.
      */
-    boolean isDoubtful() {
-        return isDoubtful;
+    boolean isSuspect() {
+        return isSuspect;
     }
 
     /**
@@ -129,50 +129,50 @@ final class LogFile implements AutoCloseable {
         if (first == null || first.length < Long.BYTES) {
             throw damaged(file, 0);
         }
-        long mark = ByteBuffer.wrap(first).getLong();
-        Stretch base = stretch(file, first, 0);
+        long marker = ByteBuffer.wrap(first).getLong();
+        EntryBatch base = decodeBatch(file, first, 0);
         List<Entry> entries = new ArrayList<>(base.entries());
         int end = content.position();
         while (content.hasRemaining()) {
             int start = content.position();
             byte[] frame = Frame.next(content);
             if (frame == null) {
-                requireLast(file, content, start, mark);
+                requireLast(file, content, start, marker);
                 break;
             }
-            Stretch next = stretch(file, frame, start);
-            long kept = next.previous() - base.previous();
-            if (kept < 0 || kept > entries.size()) {
+            EntryBatch next = decodeBatch(file, frame, start);
+            long retained = next.prevLogIndex() - base.prevLogIndex();
+            if (retained < 0 || retained > entries.size()) {
                 throw damaged(file, start);
             }
-            entries.subList((int) kept, entries.size()).clear();
+            entries.subList((int) retained, entries.size()).clear();
             entries.addAll(next.entries());
             end = content.position();
         }
-        return new Content(new Stretch(base.previous(), base.previousTerm(), entries), mark, end, end == content.limit());
+        return new Content(new EntryBatch(base.prevLogIndex(), base.prevLogTerm(), entries), marker, end, end == content.limit());
     }
 
-    private static Stretch stretch(Path file, byte[] frame, int start) throws IOException {
+    private static EntryBatch decodeBatch(Path file, byte[] frame, int start) throws IOException {
         try {
-            return Encoding.stretch(ByteBuffer.wrap(frame).position(Long.BYTES));
-        } catch (BufferUnderflowException | IllegalArgumentException unreadable) {
-            throw new IOException(file + ": the record at byte " + start + " has a format that this release cannot read", unreadable);
+            return Encoding.readBatch(ByteBuffer.wrap(frame).position(Long.BYTES));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new IOException(file + ": the record at byte " + start + " has a format that this release cannot read", e);
         }
     }
 
-    private static void requireLast(Path file, ByteBuffer content, int start, long mark) throws IOException {
-        for (int at = start + Frame.HEADER + 1; at + Long.BYTES <= content.limit(); at++) {
-            if (content.getLong(at) == mark) {
+    private static void requireLast(Path file, ByteBuffer content, int start, long marker) throws IOException {
+        for (int position = start + Frame.HEADER_SIZE + 1; position + Long.BYTES <= content.limit(); position++) {
+            if (content.getLong(position) == marker) {
                 throw damaged(file, start);
             }
         }
     }
 
     /** Truncates the damaged last record, which starts at that byte position. */
-    static void cutOff(Path file, int start) throws IOException {
+    static void truncateTail(Path file, int start) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
-        int left = content.limit() - start;
-        if (left >= Frame.HEADER && content.getInt(start) == left - Frame.HEADER) {
+        int remaining = content.limit() - start;
+        if (remaining >= Frame.HEADER_SIZE && content.getInt(start) == remaining - Frame.HEADER_SIZE) {
             Path copy = file.resolveSibling(file.getFileName() + ".damaged");
             Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
             LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; truncating it. Check the disk unless there was a power failure."
@@ -187,15 +187,15 @@ final class LogFile implements AutoCloseable {
     }
 
     private static IOException damaged(Path file, int start) {
-        return new IOException(file + ": the record at byte " + start + " is damaged, and it is not the last record; " + Store.MEND);
+        return new IOException(file + ": the record at byte " + start + " is damaged, and it is not the last record; " + Store.REPAIR_HINT);
     }
 
     @Override
     public void close() {
         try {
             channel.close();
-        } catch (IOException harmless) {
-            LOG.debug("cannot close {}: {}", file, harmless.toString());
+        } catch (IOException e) {
+            LOG.debug("cannot close {}: {}", file, e.toString());
         }
     }
 }

@@ -12,18 +12,18 @@ import org.apache.kafka.common.Uuid;
  * @param address the {@code host:port} at which the other members reach it
  * @param isVoter whether it counts towards a majority; a learner only replicates the log
  */
-public record Member(int node, Uuid id, String address, boolean votes) {
+public record Member(int node, Uuid id, String address, boolean isVoter) {
 
     public Member {
         Objects.requireNonNull(id);
         Objects.requireNonNull(address);
     }
 
-    Member voting(boolean voter) {
+    Member withVoter(boolean voter) {
         return new Member(node, id, address, voter);
     }
 
-    Member at(String newAddress) {
-        return new Member(node, id, newAddress, votes);
+    Member withAddress(String newAddress) {
+        return new Member(node, id, newAddress, isVoter);
     }
 }

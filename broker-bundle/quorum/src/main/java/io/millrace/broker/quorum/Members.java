@@ -27,12 +27,12 @@ record Members(List<Member> all) {
         return all.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    boolean votes(Uuid id) {
-        return find(id).filter(Member::votes).isPresent();
+    boolean isVoter(Uuid id) {
+        return find(id).filter(Member::isVoter).isPresent();
     }
 
     List<Member> voters() {
-        return all.stream().filter(Member::votes).toList();
+        return all.stream().filter(Member::isVoter).toList();
     }
 
     boolean isMajority(Predicate<Member> agrees) {
@@ -41,9 +41,9 @@ record Members(List<Member> all) {
     }
 
     /** Returns the highest index that a majority of the voters has reached. */
-    long agreed(ToLongFunction<Member> end) {
-        long[] ends = voters().stream().mapToLong(end).sorted().toArray();
-        return ends.length == 0 ? 0 : ends[(ends.length - 1) / 2];
+    long majorityIndex(ToLongFunction<Member> matchIndex) {
+        long[] indexes = voters().stream().mapToLong(matchIndex).sorted().toArray();
+        return indexes.length == 0 ? 0 : indexes[(indexes.length - 1) / 2];
     }
 
     /**
@@ -52,22 +52,22 @@ record Members(List<Member> all) {
      *
      * @param isCaughtUp whether it may become a voter; a lagging voter would enlarge the majority without helping
      */
-    Optional<Members> admitting(Member wished, boolean isCaughtUp) {
-        Optional<Member> there = find(wished.id());
-        if (there.isEmpty()) {
-            return without(wished.node()).map(others -> new Members(Stream.concat(others.all.stream(), Stream.of(wished.voting(false))).toList()));
+    Optional<Members> adding(Member requested, boolean isCaughtUp) {
+        Optional<Member> existing = find(requested.id());
+        if (existing.isEmpty()) {
+            return without(requested.node()).map(others -> new Members(Stream.concat(others.all.stream(), Stream.of(requested.withVoter(false))).toList()));
         }
-        Member next = there.get().at(wished.address()).voting(there.get().votes() || wished.votes() && isCaughtUp);
-        return next.equals(there.get()) ? Optional.empty()
+        Member next = existing.get().withAddress(requested.address()).withVoter(existing.get().isVoter() || requested.isVoter() && isCaughtUp);
+        return next.equals(existing.get()) ? Optional.empty()
                 : Optional.of(new Members(all.stream().map(member -> member.id().equals(next.id()) ? next : member).toList()));
     }
 
     /** Returns whether the member is present at that address, and is a voter if that is requested. */
-    boolean have(Member wished) {
-        return find(wished.id()).filter(there -> there.address().equals(wished.address()) && (there.votes() || !wished.votes())).isPresent();
+    boolean satisfies(Member requested) {
+        return find(requested.id()).filter(existing -> existing.address().equals(requested.address()) && (existing.isVoter() || !requested.isVoter())).isPresent();
     }
 
-    boolean haveNode(int node) {
+    boolean containsNode(int node) {
         return all.stream().anyMatch(member -> member.node() == node);
     }
 
@@ -77,33 +77,33 @@ record Members(List<Member> all) {
         return others.voters().isEmpty() ? Optional.empty() : Optional.of(others);
     }
 
-    boolean nodeVotes(int node) {
-        return all.stream().anyMatch(member -> member.node() == node && member.votes());
+    boolean isVoterNode(int node) {
+        return all.stream().anyMatch(member -> member.node() == node && member.isVoter());
     }
 
     /** Returns the configuration with that node as a learner, or empty if it is not a voter or is the only one. */
     Optional<Members> demoting(int node) {
-        Members next = new Members(all.stream().map(member -> member.voting(member.votes() && member.node() != node)).toList());
+        Members next = new Members(all.stream().map(member -> member.withVoter(member.isVoter() && member.node() != node)).toList());
         return next.equals(this) || next.voters().isEmpty() ? Optional.empty() : Optional.of(next);
     }
 
-    byte[] encoded() {
+    byte[] encode() {
         return Encoding.bytes(this::write);
     }
 
-    void write(DataOutputStream to) throws IOException {
-        to.writeInt(all.size());
+    void write(DataOutputStream out) throws IOException {
+        out.writeInt(all.size());
         for (Member member : all) {
-            Encoding.write(to, member);
+            Encoding.write(out, member);
         }
     }
 
     /** @throws IllegalArgumentException if the bytes are malformed */
-    static Members read(ByteBuffer from) {
-        int count = from.getInt();
+    static Members read(ByteBuffer in) {
+        int count = in.getInt();
         List<Member> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            all.add(Encoding.member(from));
+            all.add(Encoding.readMember(in));
         }
         return new Members(all);
     }

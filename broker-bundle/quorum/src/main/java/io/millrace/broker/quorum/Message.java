@@ -14,19 +14,19 @@ sealed interface Message {
          * Pre-vote: asks whether the candidate would win that term. It changes no member's term, so a member that
          * returns from a network partition does not disrupt the leader.
          */
-        TRIAL,
-        REAL,
+        PRE_VOTE,
+        VOTE,
         /** A leadership transfer: the leader requested the election with {@link TimeoutNow}. */
-        HANDOVER
+        TRANSFER
     }
 
     /** The candidate's confidence in its own log. The ordinals are sent in messages; do not reorder. */
-    enum Candidate {
+    enum CandidateLog {
         /** The candidate runs an earlier release, which would count an incomplete member's vote as a full vote. */
         EARLIER_RELEASE,
-        SURE,
+        TRUSTED,
         /** Its log is incomplete, or no other voter would notice if it were. It asks for {@link MissingEntries}. */
-        UNSURE
+        SUSPECT
     }
 
     /**
@@ -34,7 +34,7 @@ sealed interface Message {
      *
      * @param receiverAckedIndex the highest committed index that the candidate knows the receiver has acknowledged
      */
-    record VoteRequest(long term, Election election, long last, long lastTerm, Candidate candidate, long receiverHad) implements Message {
+    record VoteRequest(long term, Election election, long lastLogIndex, long lastLogTerm, CandidateLog candidateLog, long receiverAckedIndex) implements Message {
     }
 
     /**
@@ -43,11 +43,11 @@ sealed interface Message {
      * @param term the requested term for a granted pre-vote; otherwise the voter's own term
      * @param isIncomplete whether the voter may have lost entries; its vote then counts only in a unanimous election
      */
-    record Vote(long term, Election election, boolean isGranted, boolean isIncomplete) implements Message {
+    record VoteResponse(long term, Election election, boolean isGranted, boolean isIncomplete) implements Message {
     }
 
     /** The entries after the end of a candidate's log, sent by a member that rejects it for lacking them. */
-    record Missing(long term, Stretch stretch) implements Message {
+    record MissingEntries(long term, EntryBatch batch) implements Message {
     }
 
     /**
@@ -58,11 +58,11 @@ sealed interface Message {
      * @param repairEndIndex the leader's last index at that time, which covers all that the follower can have lost
      * @param voters the highest committed index that each voter has acknowledged
      */
-    record Receipt(long matched, long repair, long repairEnd, Map<Uuid, Long> voters) {
+    record AckState(long matchIndex, long repairId, long repairEndIndex, Map<Uuid, Long> voters) {
     }
 
     /** A follower's response to its leader. */
-    sealed interface Answer extends Message {
+    sealed interface FollowerResponse extends Message {
 
         /** Returns the round of the request; 0 if unknown. */
         long round();
@@ -75,7 +75,7 @@ sealed interface Message {
      * @param leaderCommit the leader's commit index
      * @param ackState null if the leader runs an earlier release
      */
-    record Append(long term, long round, Stretch stretch, long committed, Receipt receipt) implements Message {
+    record AppendEntriesRequest(long term, long round, EntryBatch batch, long leaderCommit, AckState ackState) implements Message {
     }
 
     /**
@@ -86,7 +86,7 @@ sealed interface Message {
      * @param indexTerm the term of that entry in the follower's log
      * @param repairId a random number while the follower's log is incomplete, otherwise 0
      */
-    record Appended(long term, long round, boolean hasAll, long index, long indexTerm, long repair) implements Answer {
+    record AppendEntriesResponse(long term, long round, boolean success, long index, long indexTerm, long repairId) implements FollowerResponse {
     }
 
     /**
@@ -95,19 +95,19 @@ sealed interface Message {
      * @param size the size of the whole snapshot
      * @param offset the position of this chunk in the snapshot
      */
-    record Piece(long term, long round, long index, long indexTerm, Members members, int size, int offset, byte[] bytes) implements Message {
+    record InstallSnapshotRequest(long term, long round, long lastIncludedIndex, long lastIncludedTerm, Members members, int size, int offset, byte[] bytes) implements Message {
     }
 
     /** @param bytesReceived the length of the snapshot prefix that the follower has */
-    record Received(long term, long round, long index, int received) implements Answer {
+    record InstallSnapshotResponse(long term, long round, long index, int bytesReceived) implements FollowerResponse {
     }
 
     /** Completes a leadership transfer: the receiver starts an election at once, without a pre-vote. */
-    record TakeOver(long term) implements Message {
+    record TimeoutNow(long term) implements Message {
     }
 
     /** A request to the leader, which appends it or drops it. The sender retries until it takes effect. */
-    sealed interface Wish extends Message {
+    sealed interface LeaderRequest extends Message {
         @Override
         default long term() {
             return 0;
@@ -115,16 +115,16 @@ sealed interface Message {
     }
 
     /** @param entry the command, prefixed with its {@link ProposalId} */
-    record Propose(byte[] entry) implements Wish {
+    record Propose(byte[] entry) implements LeaderRequest {
     }
 
-    record Admit(Member member) implements Wish {
+    record AddMember(Member member) implements LeaderRequest {
     }
 
-    record Remove(int node) implements Wish {
+    record RemoveMember(int node) implements LeaderRequest {
     }
 
     /** Turns the node's member into a learner. */
-    record Demote(int node) implements Wish {
+    record DemoteVoter(int node) implements LeaderRequest {
     }
 }

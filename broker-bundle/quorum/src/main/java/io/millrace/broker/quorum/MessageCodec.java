@@ -1,8 +1,8 @@
 package io.millrace.broker.quorum;
 
-import io.millrace.broker.quorum.Message.Candidate;
+import io.millrace.broker.quorum.Message.CandidateLog;
 import io.millrace.broker.quorum.Message.Election;
-import io.millrace.broker.quorum.Message.Receipt;
+import io.millrace.broker.quorum.Message.AckState;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -18,139 +18,139 @@ final class MessageCodec {
     private static final byte VERSION = 1;
 
     /** @param to the recipient's member id, so that a node with a new disk never responds for its former member */
-    record Letter(Uuid to, Member from, Message message) {
+    record Packet(Uuid to, Member from, Message message) {
     }
 
     private MessageCodec() {
     }
 
-    static byte[] encode(Letter letter) {
-        return Frame.of(Encoding.bytes(to -> {
-            to.writeByte(VERSION);
-            Encoding.write(to, letter.to);
-            Encoding.write(to, letter.from);
-            write(to, letter.message);
+    static byte[] encode(Packet packet) {
+        return Frame.of(Encoding.bytes(out -> {
+            out.writeByte(VERSION);
+            Encoding.write(out, packet.to);
+            Encoding.write(out, packet.from);
+            write(out, packet.message);
         })).array();
     }
 
     /** @throws IllegalArgumentException if the bytes are malformed, or come from an incompatible release */
-    static Letter decode(byte[] bytes) {
+    static Packet decode(byte[] bytes) {
         byte[] content = Frame.next(ByteBuffer.wrap(bytes));
         if (content == null) {
             throw new IllegalArgumentException("truncated or corrupt message of " + bytes.length + " bytes");
         }
-        ByteBuffer from = ByteBuffer.wrap(content);
+        ByteBuffer in = ByteBuffer.wrap(content);
         try {
-            byte version = from.get();
+            byte version = in.get();
             if (version != VERSION) {
                 throw new IllegalArgumentException("unsupported message version " + version + "; this release supports " + VERSION);
             }
-            return new Letter(Encoding.id(from), Encoding.member(from), message(from));
-        } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("truncated message", tooShort);
+            return new Packet(Encoding.readId(in), Encoding.readMember(in), readMessage(in));
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("truncated message", e);
         }
     }
 
-    private static void write(DataOutputStream to, Message message) throws IOException {
-        to.writeByte(switch (message) {
+    private static void write(DataOutputStream out, Message message) throws IOException {
+        out.writeByte(switch (message) {
             case Message.VoteRequest _ -> 1;
-            case Message.Vote _ -> 2;
-            case Message.Append _ -> 3;
-            case Message.Appended _ -> 4;
-            case Message.Piece _ -> 5;
-            case Message.Received _ -> 6;
-            case Message.TakeOver _ -> 7;
+            case Message.VoteResponse _ -> 2;
+            case Message.AppendEntriesRequest _ -> 3;
+            case Message.AppendEntriesResponse _ -> 4;
+            case Message.InstallSnapshotRequest _ -> 5;
+            case Message.InstallSnapshotResponse _ -> 6;
+            case Message.TimeoutNow _ -> 7;
             case Message.Propose _ -> 8;
-            case Message.Admit _ -> 9;
-            case Message.Remove _ -> 10;
-            case Message.Missing _ -> 11;
-            case Message.Demote _ -> 12;
+            case Message.AddMember _ -> 9;
+            case Message.RemoveMember _ -> 10;
+            case Message.MissingEntries _ -> 11;
+            case Message.DemoteVoter _ -> 12;
         });
-        to.writeLong(message.term());
+        out.writeLong(message.term());
         switch (message) {
-            case Message.VoteRequest(_, Election election, long last, long lastTerm, Candidate candidate, long receiverHad) -> {
-                to.writeByte(election.ordinal());
-                to.writeLong(last);
-                to.writeLong(lastTerm);
-                to.writeByte(candidate.ordinal());
-                to.writeLong(receiverHad);
+            case Message.VoteRequest(_, Election election, long lastLogIndex, long lastLogTerm, CandidateLog candidateLog, long receiverAckedIndex) -> {
+                out.writeByte(election.ordinal());
+                out.writeLong(lastLogIndex);
+                out.writeLong(lastLogTerm);
+                out.writeByte(candidateLog.ordinal());
+                out.writeLong(receiverAckedIndex);
             }
-            case Message.Vote(_, Election election, boolean isGranted, boolean isIncomplete) -> {
-                to.writeByte(election.ordinal());
-                to.writeBoolean(isGranted);
-                to.writeBoolean(isIncomplete);
+            case Message.VoteResponse(_, Election election, boolean isGranted, boolean isIncomplete) -> {
+                out.writeByte(election.ordinal());
+                out.writeBoolean(isGranted);
+                out.writeBoolean(isIncomplete);
             }
-            case Message.Append(_, long round, Stretch stretch, long committed, Receipt receipt) -> {
-                to.writeLong(round);
-                Encoding.write(to, stretch);
-                to.writeLong(committed);
-                if (receipt != null) {
-                    to.writeLong(receipt.matched());
-                    to.writeLong(receipt.repair());
-                    to.writeLong(receipt.repairEnd());
-                    Encoding.write(to, receipt.voters());
+            case Message.AppendEntriesRequest(_, long round, EntryBatch batch, long leaderCommit, AckState ackState) -> {
+                out.writeLong(round);
+                Encoding.write(out, batch);
+                out.writeLong(leaderCommit);
+                if (ackState != null) {
+                    out.writeLong(ackState.matchIndex());
+                    out.writeLong(ackState.repairId());
+                    out.writeLong(ackState.repairEndIndex());
+                    Encoding.write(out, ackState.voters());
                 }
             }
-            case Message.Appended(_, long round, boolean hasAll, long index, long indexTerm, long repair) -> {
-                to.writeLong(round);
-                to.writeBoolean(hasAll);
-                to.writeLong(index);
-                to.writeLong(indexTerm);
-                to.writeLong(repair);
+            case Message.AppendEntriesResponse(_, long round, boolean success, long index, long indexTerm, long repairId) -> {
+                out.writeLong(round);
+                out.writeBoolean(success);
+                out.writeLong(index);
+                out.writeLong(indexTerm);
+                out.writeLong(repairId);
             }
-            case Message.Piece(_, long round, long index, long indexTerm, Members members, int size, int offset, byte[] bytes) -> {
-                to.writeLong(round);
-                to.writeLong(index);
-                to.writeLong(indexTerm);
-                members.write(to);
-                to.writeInt(size);
-                to.writeInt(offset);
-                Encoding.write(to, bytes);
+            case Message.InstallSnapshotRequest(_, long round, long index, long indexTerm, Members members, int size, int offset, byte[] bytes) -> {
+                out.writeLong(round);
+                out.writeLong(index);
+                out.writeLong(indexTerm);
+                members.write(out);
+                out.writeInt(size);
+                out.writeInt(offset);
+                Encoding.write(out, bytes);
             }
-            case Message.Received(_, long round, long index, int received) -> {
-                to.writeLong(round);
-                to.writeLong(index);
-                to.writeInt(received);
+            case Message.InstallSnapshotResponse(_, long round, long index, int bytesReceived) -> {
+                out.writeLong(round);
+                out.writeLong(index);
+                out.writeInt(bytesReceived);
             }
-            case Message.TakeOver _ -> { }
-            case Message.Propose(byte[] entry) -> Encoding.write(to, entry);
-            case Message.Admit(Member member) -> Encoding.write(to, member);
-            case Message.Remove(int node) -> to.writeInt(node);
-            case Message.Missing(_, Stretch stretch) -> Encoding.write(to, stretch);
-            case Message.Demote(int node) -> to.writeInt(node);
+            case Message.TimeoutNow _ -> { }
+            case Message.Propose(byte[] entry) -> Encoding.write(out, entry);
+            case Message.AddMember(Member member) -> Encoding.write(out, member);
+            case Message.RemoveMember(int node) -> out.writeInt(node);
+            case Message.MissingEntries(_, EntryBatch batch) -> Encoding.write(out, batch);
+            case Message.DemoteVoter(int node) -> out.writeInt(node);
         }
     }
 
-    private static Message message(ByteBuffer from) {
-        byte type = from.get();
-        long term = from.getLong();
+    private static Message readMessage(ByteBuffer in) {
+        byte type = in.get();
+        long term = in.getLong();
         return switch (type) {
-            case 1 -> new Message.VoteRequest(term, election(from), from.getLong(), from.getLong(),
-                    from.hasRemaining() ? Encoding.value(Candidate.values(), from.get()) : Candidate.EARLIER_RELEASE, from.hasRemaining() ? from.getLong() : 0);
-            case 2 -> new Message.Vote(term, election(from), from.get() != 0, from.hasRemaining() && from.get() != 0);
-            case 3 -> new Message.Append(term, from.getLong(), Encoding.stretch(from), from.getLong(),
-                    from.hasRemaining() ? new Receipt(from.getLong(), from.getLong(), from.getLong(), Encoding.indexes(from)) : null);
-            case 4 -> new Message.Appended(term, from.getLong(), from.get() != 0, from.getLong(), from.getLong(), from.hasRemaining() ? from.getLong() : 0);
-            case 5 -> new Message.Piece(term, from.getLong(), from.getLong(), from.getLong(), Members.read(from), from.getInt(), from.getInt(), Encoding.bytes(from));
-            case 6 -> new Message.Received(term, from.getLong(), from.getLong(), from.getInt());
-            case 7 -> new Message.TakeOver(term);
-            case 8 -> new Message.Propose(tagged(Encoding.bytes(from)));
-            case 9 -> new Message.Admit(Encoding.member(from));
-            case 10 -> new Message.Remove(from.getInt());
-            case 11 -> new Message.Missing(term, Encoding.stretch(from));
-            case 12 -> new Message.Demote(from.getInt());
+            case 1 -> new Message.VoteRequest(term, readElection(in), in.getLong(), in.getLong(),
+                    in.hasRemaining() ? Encoding.byOrdinal(CandidateLog.values(), in.get()) : CandidateLog.EARLIER_RELEASE, in.hasRemaining() ? in.getLong() : 0);
+            case 2 -> new Message.VoteResponse(term, readElection(in), in.get() != 0, in.hasRemaining() && in.get() != 0);
+            case 3 -> new Message.AppendEntriesRequest(term, in.getLong(), Encoding.readBatch(in), in.getLong(),
+                    in.hasRemaining() ? new AckState(in.getLong(), in.getLong(), in.getLong(), Encoding.readIndexes(in)) : null);
+            case 4 -> new Message.AppendEntriesResponse(term, in.getLong(), in.get() != 0, in.getLong(), in.getLong(), in.hasRemaining() ? in.getLong() : 0);
+            case 5 -> new Message.InstallSnapshotRequest(term, in.getLong(), in.getLong(), in.getLong(), Members.read(in), in.getInt(), in.getInt(), Encoding.bytes(in));
+            case 6 -> new Message.InstallSnapshotResponse(term, in.getLong(), in.getLong(), in.getInt());
+            case 7 -> new Message.TimeoutNow(term);
+            case 8 -> new Message.Propose(requireProposalId(Encoding.bytes(in)));
+            case 9 -> new Message.AddMember(Encoding.readMember(in));
+            case 10 -> new Message.RemoveMember(in.getInt());
+            case 11 -> new Message.MissingEntries(term, Encoding.readBatch(in));
+            case 12 -> new Message.DemoteVoter(in.getInt());
             default -> throw new IllegalArgumentException("unknown message type " + type);
         };
     }
 
-    private static byte[] tagged(byte[] entry) {
-        if (entry.length < Tag.SIZE) {
+    private static byte[] requireProposalId(byte[] entry) {
+        if (entry.length < ProposalId.SIZE) {
             throw new IllegalArgumentException("proposal without an id");
         }
         return entry;
     }
 
-    private static Election election(ByteBuffer from) {
-        return Encoding.value(Election.values(), from.get());
+    private static Election readElection(ByteBuffer in) {
+        return Encoding.byOrdinal(Election.values(), in.get());
     }
 }

@@ -44,25 +44,25 @@ public final class OfflineCopy {
     }
 
     public long lastIndex() {
-        return log.last();
+        return log.lastIndex();
     }
 
     /** Returns whether the log may lack entries that the member acknowledged. */
     public boolean isIncomplete() {
-        Ballot ballot = content.ballot();
-        return ballot.isIncomplete() || !content.log().isWhole() || log.end().isBefore(ballot.membership());
+        ElectionState electionState = content.electionState();
+        return electionState.isIncomplete() || !content.log().isIntact() || log.end().isBefore(electionState.membership());
     }
 
     /** Applies every entry, because any of them may have been committed without this member knowing. */
-    public void replay(Machine machine) {
-        Answers answers = new Answers(Answers.MOST);
-        machine.restore(log.snapshot().index(), answers.restore(log.snapshot().bytes()));
-        for (long index = log.snapshot().index() + 1; index <= log.last(); index++) {
+    public void replay(StateMachine stateMachine) {
+        ProposalResults results = new ProposalResults(ProposalResults.MAX_RESULTS);
+        stateMachine.restore(log.snapshot().index(), results.restore(log.snapshot().bytes()));
+        for (long index = log.snapshot().index() + 1; index <= log.lastIndex(); index++) {
             Entry entry = log.entry(index);
             if (entry.kind() == Entry.Kind.DATA) {
-                Tag tag = Tag.of(entry.bytes());
-                Boolean before = answers.find(tag);
-                answers.add(tag, before != null ? before : machine.apply(index, Tag.content(entry.bytes())));
+                ProposalId id = ProposalId.of(entry.bytes());
+                Boolean earlierResult = results.find(id);
+                results.add(id, earlierResult != null ? earlierResult : stateMachine.apply(index, ProposalId.command(entry.bytes())));
             }
         }
     }
@@ -71,15 +71,15 @@ public final class OfflineCopy {
      * Replaces the log with one that starts from that state and has this member as its only voter. A crash leaves the
      * old log or the new one. The caller must prevent the former members from ever talking to this one again.
      */
-    public void restartAlone(byte[] state) throws IOException {
+    public void resetToSingleVoter(byte[] state) throws IOException {
         try (Store store = Store.open(directory, self(), false, FileChannel::open)) {
-            long term = Math.max(store.ballot().term(), log.lastTerm()) + 1;
-            Members alone = new Members(List.of(self().voting(true)));
-            Snapshot first = new Snapshot(log.last() + 1, term, alone, new Answers(Answers.MOST).before(state));
-            Stretch nothing = new Stretch(first.index(), term, List.of());
+            long term = Math.max(store.electionState().term(), log.lastTerm()) + 1;
+            Members alone = new Members(List.of(self().withVoter(true)));
+            Snapshot first = new Snapshot(log.lastIndex() + 1, term, alone, new ProposalResults(ProposalResults.MAX_RESULTS).prependTo(state));
+            EntryBatch empty = new EntryBatch(first.index(), term, List.of());
             new AcknowledgementFile(directory).delete();
-            store.write(new Effects(store.ballot().voting(term, null), first, nothing, List.of()));
-            store.write(new Effects(new Ballot(term, null), null, null, List.of()));
+            store.write(new Effects(store.electionState().withVote(term, null), first, empty, List.of()));
+            store.write(new Effects(new ElectionState(term, null), null, null, List.of()));
         }
     }
 }

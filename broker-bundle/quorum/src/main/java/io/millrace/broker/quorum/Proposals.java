@@ -8,15 +8,15 @@ import java.util.function.Predicate;
 /** The proposals made on this member that it has not applied yet. */
 final class Proposals {
 
-    private static final long FIRST_PATIENCE_MS = 500;
-    private static final long LONGEST_PATIENCE_MS = 4_000;
+    private static final long INITIAL_BACKOFF_MS = 500;
+    private static final long MAX_BACKOFF_MS = 4_000;
 
     private static final class Proposal {
         private final byte[] entry;
         private final CompletableFuture<Boolean> result;
-        private long askedTerm = -1;
-        private long askAgain;
-        private long patience = FIRST_PATIENCE_MS;
+        private long sentInTerm = -1;
+        private long retryAt;
+        private long backoffMs = INITIAL_BACKOFF_MS;
 
         private Proposal(byte[] entry, CompletableFuture<Boolean> result) {
             this.entry = entry;
@@ -24,17 +24,17 @@ final class Proposals {
         }
     }
 
-    private final long process;
-    private final Map<Tag, Proposal> open = new LinkedHashMap<>();
+    private final long processId;
+    private final Map<ProposalId, Proposal> pending = new LinkedHashMap<>();
     private long count;
 
-    Proposals(long process) {
-        this.process = process;
+    Proposals(long processId) {
+        this.processId = processId;
     }
 
     void add(byte[] entry, CompletableFuture<Boolean> result) {
-        Tag tag = new Tag(process, ++count);
-        open.put(tag, new Proposal(tag.before(entry), result));
+        ProposalId id = new ProposalId(processId, ++count);
+        pending.put(id, new Proposal(id.prependTo(entry), result));
     }
 
     /**
@@ -44,14 +44,14 @@ final class Proposals {
      * @param leader submits a proposal to the leader of that term
      * @param isLeader whether this member is the leader; an entry that it appends then needs no retry in this term
      */
-    void ask(Predicate<Message.Propose> leader, long term, boolean leadsNow, long now) {
-        open.values().removeIf(proposal -> proposal.result.isDone());
-        for (Proposal proposal : open.values()) {
-            if (proposal.askedTerm != term || now >= proposal.askAgain) {
-                boolean isTaken = leader.test(new Message.Propose(proposal.entry));
-                proposal.patience = proposal.askedTerm == term ? Math.min(LONGEST_PATIENCE_MS, 2 * proposal.patience) : FIRST_PATIENCE_MS;
-                proposal.askedTerm = term;
-                proposal.askAgain = isTaken && leadsNow ? Long.MAX_VALUE : now + proposal.patience;
+    void sendDue(Predicate<Message.Propose> leader, long term, boolean isLeader, long now) {
+        pending.values().removeIf(proposal -> proposal.result.isDone());
+        for (Proposal proposal : pending.values()) {
+            if (proposal.sentInTerm != term || now >= proposal.retryAt) {
+                boolean isAccepted = leader.test(new Message.Propose(proposal.entry));
+                proposal.backoffMs = proposal.sentInTerm == term ? Math.min(MAX_BACKOFF_MS, 2 * proposal.backoffMs) : INITIAL_BACKOFF_MS;
+                proposal.sentInTerm = term;
+                proposal.retryAt = isAccepted && isLeader ? Long.MAX_VALUE : now + proposal.backoffMs;
             }
         }
     }
@@ -61,30 +61,30 @@ final class Proposals {
      * applied in the meantime are among the results, unless evicted. The rest are retried after the backoff: a member
      * that lags because the log is busy would otherwise add to the load.
      */
-    void lookAgain(Answers answers, long now) {
-        open.forEach((tag, proposal) -> {
-            Boolean result = answers.find(tag);
+    void recheck(ProposalResults results, long now) {
+        pending.forEach((id, proposal) -> {
+            Boolean result = results.find(id);
             if (result != null) {
                 proposal.result.complete(result);
             }
-            proposal.askAgain = Math.min(proposal.askAgain, now + proposal.patience);
+            proposal.retryAt = Math.min(proposal.retryAt, now + proposal.backoffMs);
         });
     }
 
     /** Completes the proposal for an applied entry, if it was made on this member. */
-    void applied(Tag tag, boolean result) {
-        Proposal proposal = open.remove(tag);
+    void onApplied(ProposalId id, boolean result) {
+        Proposal proposal = pending.remove(id);
         if (proposal != null) {
             proposal.result.complete(result);
         }
     }
 
     void fail(RuntimeException reason) {
-        open.values().forEach(proposal -> proposal.result.completeExceptionally(reason));
-        open.clear();
+        pending.values().forEach(proposal -> proposal.result.completeExceptionally(reason));
+        pending.clear();
     }
 
     boolean isEmpty() {
-        return open.values().stream().allMatch(proposal -> proposal.result.isDone());
+        return pending.values().stream().allMatch(proposal -> proposal.result.isDone());
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.broker.quorum;
 
-import io.millrace.broker.quorum.MessageCodec.Letter;
+import io.millrace.broker.quorum.MessageCodec.Packet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -25,12 +25,12 @@ public final class Quorum implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Quorum.class);
 
-    private final Participant participant;
+    private final RaftDriver driver;
     private final QuorumThread thread;
 
-    private Quorum(Path folder, Participant participant) {
-        this.participant = participant;
-        this.thread = new QuorumThread(folder, participant);
+    private Quorum(Path directory, RaftDriver driver) {
+        this.driver = driver;
+        this.thread = new QuorumThread(directory, driver);
     }
 
     /**
@@ -40,8 +40,8 @@ public final class Quorum implements AutoCloseable {
      *
      * @throws UncheckedIOException if the directory is not writable or already contains a log
      */
-    public static Quorum found(Path folder, Member self, byte[] snapshot, Machine machine, Link link) {
-        return create(folder, self, beginning(self, snapshot), Settings.STANDARD, machine, link);
+    public static Quorum bootstrap(Path directory, Member self, byte[] snapshot, StateMachine stateMachine, Transport transport) {
+        return create(directory, self, initialSnapshot(self, snapshot), Settings.DEFAULT, stateMachine, transport);
     }
 
     /**
@@ -50,20 +50,20 @@ public final class Quorum implements AutoCloseable {
      *
      * @throws UncheckedIOException as {@link #bootstrap} does
      */
-    public static Quorum join(Path folder, Member self, Machine machine, Link link) {
-        return create(folder, self, Snapshot.NONE, Settings.STANDARD, machine, link);
+    public static Quorum join(Path directory, Member self, StateMachine stateMachine, Transport transport) {
+        return create(directory, self, Snapshot.NONE, Settings.DEFAULT, stateMachine, transport);
     }
 
-    static Snapshot beginning(Member self, byte[] state) {
-        return new Snapshot(1, 1, new Members(List.of(self.voting(true))), new Answers(Answers.MOST).before(state));
+    static Snapshot initialSnapshot(Member self, byte[] state) {
+        return new Snapshot(1, 1, new Members(List.of(self.withVoter(true))), new ProposalResults(ProposalResults.MAX_RESULTS).prependTo(state));
     }
 
-    static Quorum create(Path folder, Member self, Snapshot first, Settings settings, Machine machine, Link link) {
+    static Quorum create(Path directory, Member self, Snapshot first, Settings settings, StateMachine stateMachine, Transport transport) {
         try {
-            Store store = Store.create(folder, self, first, FileChannel::open);
-            return new Quorum(folder, new Participant(folder, self, store, settings, FileChannel::open, machine, link));
-        } catch (IOException refused) {
-            throw new UncheckedIOException("cannot create the metadata log: " + refused.getMessage(), refused);
+            Store store = Store.create(directory, self, first, FileChannel::open);
+            return new Quorum(directory, new RaftDriver(directory, self, store, settings, FileChannel::open, stateMachine, transport));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create the metadata log: " + e.getMessage(), e);
         }
     }
 
@@ -76,22 +76,22 @@ public final class Quorum implements AutoCloseable {
      * @throws UncheckedIOException if the directory is damaged or belongs to another member; the message names the file
      *     and the fix
      */
-    public static Quorum open(Path folder, Member self, Machine machine, Link link) {
-        return open(folder, self, Settings.STANDARD, FileChannel::open, machine, link);
+    public static Quorum open(Path directory, Member self, StateMachine stateMachine, Transport transport) {
+        return open(directory, self, Settings.DEFAULT, FileChannel::open, stateMachine, transport);
     }
 
-    static Quorum open(Path folder, Member self, Settings settings, Channels channels, Machine machine, Link link) {
+    static Quorum open(Path directory, Member self, Settings settings, FileOpener opener, StateMachine stateMachine, Transport transport) {
         try {
-            Store store = Store.open(folder, self, false, channels);
-            return new Quorum(folder, new Participant(folder, self, store, settings, channels, machine, link));
-        } catch (IOException refused) {
-            throw new UncheckedIOException("cannot open the metadata log: " + refused.getMessage(), refused);
+            Store store = Store.open(directory, self, false, opener);
+            return new Quorum(directory, new RaftDriver(directory, self, store, settings, opener, stateMachine, transport));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot open the metadata log: " + e.getMessage(), e);
         }
     }
 
     /** Returns whether the directory contains a log to {@link #open}. */
-    public static boolean isThere(Path folder) {
-        return self(folder).isPresent();
+    public static boolean exists(Path directory) {
+        return self(directory).isPresent();
     }
 
     /**
@@ -100,22 +100,22 @@ public final class Quorum implements AutoCloseable {
      *
      * @throws UncheckedIOException if the directory is damaged
      */
-    public static Optional<Member> self(Path folder) {
+    public static Optional<Member> self(Path directory) {
         try {
-            return Store.owner(folder);
-        } catch (IOException damaged) {
-            throw new UncheckedIOException("cannot open the metadata log: " + damaged.getMessage(), damaged);
+            return Store.owner(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot open the metadata log: " + e.getMessage(), e);
         }
     }
 
     /** Accepts a message from the {@link Transport}. Never blocks; logs and drops a malformed message. */
-    public void received(byte[] message) {
+    public void receive(byte[] message) {
         try {
-            Letter letter = MessageCodec.decode(message);
-            participant.arrived(letter);
-            thread.receive(() -> participant.received(letter), message.length);
-        } catch (IllegalArgumentException garbage) {
-            LOG.warn("dropping an invalid Raft message: {}", garbage.getMessage());
+            Packet packet = MessageCodec.decode(message);
+            driver.onArrival(packet);
+            thread.receive(() -> driver.receive(packet), message.length);
+        } catch (IllegalArgumentException e) {
+            LOG.warn("dropping an invalid Raft message: {}", e.getMessage());
         }
     }
 
@@ -130,12 +130,12 @@ public final class Quorum implements AutoCloseable {
      *     or may not be committed
      */
     public CompletableFuture<Boolean> propose(byte[] entry, Duration timeout) {
-        if (entry.length > Settings.MAX_ENTRY) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException("a metadata log entry of " + entry.length + " bytes exceeds the limit of " + Settings.MAX_ENTRY));
+        if (entry.length > Settings.MAX_ENTRY_BYTES) {
+            return CompletableFuture.failedFuture(new IllegalArgumentException("a metadata log entry of " + entry.length + " bytes exceeds the limit of " + Settings.MAX_ENTRY_BYTES));
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        return thread.ask(() -> participant.propose(entry, result), entry.length, result);
+        return thread.submit(() -> driver.propose(entry, result), entry.length, result);
     }
 
     /**
@@ -146,18 +146,18 @@ public final class Quorum implements AutoCloseable {
      * @return a future that completes when the change is committed, or at once if none is needed. The change is retried
      *     until then, or until the future is cancelled or times out
      */
-    public CompletableFuture<Void> admit(Member member) {
+    public CompletableFuture<Void> addMember(Member member) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        return thread.ask(() -> participant.admit(member, result), 0, result);
+        return thread.submit(() -> driver.addMember(member, result), 0, result);
     }
 
     /**
      * Removes the node's member; otherwise like {@link #addMember}. Fails with {@link IllegalArgumentException} for the
      * only voter.
      */
-    public CompletableFuture<Void> remove(int node) {
+    public CompletableFuture<Void> removeMember(int node) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        return thread.ask(() -> participant.remove(node, result), 0, result);
+        return thread.submit(() -> driver.removeMember(node, result), 0, result);
     }
 
     /**
@@ -165,12 +165,12 @@ public final class Quorum implements AutoCloseable {
      */
     public CompletableFuture<Void> demote(int node) {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        return thread.ask(() -> participant.demote(node, result), 0, result);
+        return thread.submit(() -> driver.demote(node, result), 0, result);
     }
 
     /** Records the address that a member reported for itself. Unlike a membership change, this needs no majority. */
-    public void locate(Member member) {
-        thread.receive(() -> participant.locate(member), 0);
+    public void updateAddress(Member member) {
+        thread.receive(() -> driver.updateAddress(member), 0);
     }
 
     /**
@@ -178,7 +178,7 @@ public final class Quorum implements AutoCloseable {
      * elections, until a leader has repaired its log.
      */
     public boolean isIncomplete() {
-        return participant.isIncomplete();
+        return driver.isIncomplete();
     }
 
     /**
@@ -186,12 +186,12 @@ public final class Quorum implements AutoCloseable {
      * addresses. Empty until this member has been added.
      */
     public List<Member> members() {
-        return participant.view().members();
+        return driver.view().members();
     }
 
     /** Returns the node id of the leader, as far as this member knows. */
     public OptionalInt leader() {
-        return participant.view().leader();
+        return driver.view().leader();
     }
 
     /**
@@ -199,8 +199,8 @@ public final class Quorum implements AutoCloseable {
      * The lease expires on time even if the state machine cannot be notified, because the disk hangs or the process was
      * paused.
      */
-    public boolean isLeading() {
-        return participant.isLeading();
+    public boolean isLeader() {
+        return driver.isLeader();
     }
 
     /** Returns the error that made this member leave the quorum until the next restart; empty if there is none. */
@@ -210,17 +210,17 @@ public final class Quorum implements AutoCloseable {
 
     /** Returns the current term, which increases with each election. */
     public long term() {
-        return participant.view().term();
+        return driver.view().term();
     }
 
     /** Returns the index of the last entry applied to the state machine, directly or through a snapshot. */
     public long appliedIndex() {
-        return participant.applied();
+        return driver.lastApplied();
     }
 
     /** Returns the progress of each member; empty unless this member is the leader. */
-    public List<Progress> progress() {
-        return participant.view().progress();
+    public List<MemberStatus> progress() {
+        return driver.view().progress();
     }
 
     /**
@@ -231,7 +231,7 @@ public final class Quorum implements AutoCloseable {
      */
     public CompletableFuture<Void> resign() {
         CompletableFuture<Void> result = new CompletableFuture<>();
-        return thread.ask(() -> participant.resign(result), 0, result);
+        return thread.submit(() -> driver.resign(result), 0, result);
     }
 
     /** Stops the quorum thread. Pending proposals fail with {@link IllegalStateException}. */

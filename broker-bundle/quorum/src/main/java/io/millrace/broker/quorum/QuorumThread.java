@@ -14,29 +14,29 @@ final class QuorumThread implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorumThread.class);
     /** The limit for queued messages. Further messages are dropped, which Raft tolerates like network loss. */
-    private static final long MAX_WAITING = 128 << 20;
+    private static final long MAX_QUEUED_BYTES = 128 << 20;
     /** The limit for the events that are handled with one write. */
-    private static final long MAX_TAKEN = 32 << 20;
+    private static final long MAX_BATCH_BYTES = 32 << 20;
     private static final int EVENT_SIZE = 100;
-    private static final long AFTER_FAILURE_MS = 1_000;
-    private static final long REPORT_AGAIN_MS = 60_000;
+    private static final long DISK_RETRY_MS = 1_000;
+    private static final long LOG_INTERVAL_MS = 60_000;
 
     /** @param isLocal whether it is a request with a waiting caller, rather than a message from another member */
-    private record Event(Runnable what, int size, boolean isAsked) {
+    private record Event(Runnable action, int size, boolean isLocal) {
     }
 
-    private final Path folder;
-    private final Participant participant;
+    private final Path directory;
+    private final RaftDriver driver;
     private final LinkedBlockingQueue<Event> events = new LinkedBlockingQueue<>();
-    private final AtomicLong waiting = new AtomicLong();
+    private final AtomicLong queuedBytes = new AtomicLong();
     private final Thread thread;
-    private long nextReport;
+    private long nextLogAt;
     private volatile boolean isClosed;
     private volatile Throwable failure;
 
-    QuorumThread(Path folder, Participant participant) {
-        this.folder = folder;
-        this.participant = participant;
+    QuorumThread(Path directory, RaftDriver driver) {
+        this.directory = directory;
+        this.driver = driver;
         this.thread = Thread.ofPlatform().name("quorum").daemon().start(this::run);
     }
 
@@ -46,18 +46,18 @@ final class QuorumThread implements AutoCloseable {
     }
 
     /** Queues a message from another member. */
-    void receive(Runnable what, int size) {
-        if (waiting.get() > MAX_WAITING) {
+    void receive(Runnable action, int size) {
+        if (queuedBytes.get() > MAX_QUEUED_BYTES) {
             LOG.debug("the Raft message queue is full; dropping a message");
         } else if (!isClosed) {
-            waiting.addAndGet(size);
-            events.add(new Event(what, size, false));
+            queuedBytes.addAndGet(size);
+            events.add(new Event(action, size, false));
         }
     }
 
     /** Queues a local request. Its result fails if the quorum is closed. */
-    <T> CompletableFuture<T> ask(Runnable what, int size, CompletableFuture<T> result) {
-        events.add(new Event(what, size, true));
+    <T> CompletableFuture<T> submit(Runnable action, int size, CompletableFuture<T> result) {
+        events.add(new Event(action, size, true));
         // Check after queueing: the thread drains the queue one last time after it is closed.
         if (isClosed) {
             result.completeExceptionally(new IllegalStateException("the metadata quorum is closed"));
@@ -69,58 +69,58 @@ final class QuorumThread implements AutoCloseable {
         try {
             while (!isClosed) {
                 try {
-                    takeEvents();
-                    participant.step();
-                } catch (IOException broken) {
-                    report(broken);
-                    participant.stepDown();
+                    processEvents();
+                    driver.step();
+                } catch (IOException e) {
+                    logDiskFailure(e);
+                    driver.stepDown();
                     awaitDisk();
                 }
             }
-        } catch (RuntimeException | Error defect) {
-            LOG.error("this node has left the metadata quorum ({}) and leads no partition until it is restarted: {}", folder, defect.toString(), defect);
-            failure = defect;
+        } catch (RuntimeException | Error e) {
+            LOG.error("this node has left the metadata quorum ({}) and leads no partition until it is restarted: {}", directory, e.toString(), e);
+            failure = e;
             isClosed = true;
-            participant.stepDown();
-        } catch (InterruptedException ended) {
-            LOG.warn("the metadata quorum thread for {} was interrupted; restart the node", folder);
+            driver.stepDown();
+        } catch (InterruptedException e) {
+            LOG.warn("the metadata quorum thread for {} was interrupted; restart the node", directory);
             isClosed = true;
         } finally {
             // Register the queued requests, so that close() fails them. Queued messages are dropped.
-            events.stream().filter(Event::isAsked).forEach(event -> event.what.run());
-            participant.close();
+            events.stream().filter(Event::isLocal).forEach(event -> event.action.run());
+            driver.close();
         }
     }
 
-    private void takeEvents() throws InterruptedException {
-        Event first = events.poll(Math.max(0, participant.deadline() - Participant.now()), TimeUnit.MILLISECONDS);
+    private void processEvents() throws InterruptedException {
+        Event first = events.poll(Math.max(0, driver.deadline() - RaftDriver.now()), TimeUnit.MILLISECONDS);
         if (first != null) {
-            take(first);
-            takeWaiting();
+            process(first);
+            drainQueue();
         }
     }
 
-    private void takeWaiting() {
-        long taken = 0;
-        for (Event next = events.poll(); next != null; next = taken < MAX_TAKEN ? events.poll() : null) {
-            take(next);
-            taken += next.size + EVENT_SIZE;
+    private void drainQueue() {
+        long batchBytes = 0;
+        for (Event next = events.poll(); next != null; next = batchBytes < MAX_BATCH_BYTES ? events.poll() : null) {
+            process(next);
+            batchBytes += next.size + EVENT_SIZE;
         }
     }
 
-    private void take(Event event) {
-        if (!event.isAsked) {
-            waiting.addAndGet(-event.size);
+    private void process(Event event) {
+        if (!event.isLocal) {
+            queuedBytes.addAndGet(-event.size);
         }
-        event.what.run();
+        event.action.run();
     }
 
     /** Rate-limits the error: a disk can stay full for days, and is retried every second. */
-    private void report(IOException broken) {
-        long now = Participant.now();
-        if (now >= nextReport) {
-            LOG.error("cannot write to {}; this node is out of the metadata quorum until a write succeeds: {}", folder, broken.toString());
-            nextReport = now + REPORT_AGAIN_MS;
+    private void logDiskFailure(IOException e) {
+        long now = RaftDriver.now();
+        if (now >= nextLogAt) {
+            LOG.error("cannot write to {}; this node is out of the metadata quorum until a write succeeds: {}", directory, e.toString());
+            nextLogAt = now + LOG_INTERVAL_MS;
         }
     }
 
@@ -128,14 +128,14 @@ final class QuorumThread implements AutoCloseable {
         while (!isClosed) {
             synchronized (events) {
                 if (!isClosed) {
-                    events.wait(AFTER_FAILURE_MS);
+                    events.wait(DISK_RETRY_MS);
                 }
             }
             try {
-                participant.beginAgain();
+                driver.reopen();
                 return;
-            } catch (IOException broken) {
-                LOG.debug("cannot reopen the metadata log, will retry", broken);
+            } catch (IOException e) {
+                LOG.debug("cannot reopen the metadata log, will retry", e);
             }
         }
     }
@@ -151,7 +151,7 @@ final class QuorumThread implements AutoCloseable {
         while (thread.isAlive() && thread != Thread.currentThread()) {
             try {
                 thread.join();
-            } catch (InterruptedException later) {
+            } catch (InterruptedException e) {
                 isInterrupted = true;
             }
         }

@@ -1,10 +1,10 @@
 package io.millrace.broker.quorum;
 
 import io.millrace.broker.quorum.Effects.Envelope;
-import io.millrace.broker.quorum.Message.Candidate;
+import io.millrace.broker.quorum.Message.CandidateLog;
 import io.millrace.broker.quorum.Message.Election;
-import io.millrace.broker.quorum.Role.Campaign;
-import io.millrace.broker.quorum.Role.Following;
+import io.millrace.broker.quorum.Role.Candidate;
+import io.millrace.broker.quorum.Role.Follower;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,13 +28,13 @@ import org.apache.kafka.common.Uuid;
  */
 final class Raft {
 
-    private static final int MOST_DOUBLINGS = 3;
+    private static final int MAX_TIMEOUT_DOUBLINGS = 3;
     /**
      * How long the only voter waits for its learners, in maximum election timeouts: when its log is incomplete, and
      * after a learner has rejected its pre-vote.
      */
     private static final int WAIT_IF_INCOMPLETE = 16;
-    private static final int WAIT_AFTER_REFUSAL = 3;
+    private static final int WAIT_AFTER_REJECTION = 3;
 
     private final Member self;
     private final Settings settings;
@@ -43,17 +43,17 @@ final class Raft {
     private final RaftLog log;
     private final List<Envelope> messages = new ArrayList<>();
     private final Map<Uuid, Long> acknowledged = new HashMap<>();
-    private Ballot ballot;
-    private boolean isBallotNew;
-    private long committed;
+    private ElectionState electionState;
+    private boolean isElectionStateDirty;
+    private long commitIndex;
     private Role role;
     /** The number of elections started since there last was a leader. */
-    private int campaigns;
+    private int electionAttempts;
     /** Until this time, a former leader's lease may rely on this member not voting. */
     private long promisedUntil;
-    private long learnersAwaitedUntil;
+    private long learnerWaitDeadline;
     /** See {@link Message.AppendEntriesResponse}. */
-    private long repair;
+    private long repairId;
     /** Whether the log will be complete again once it is persisted. */
     private boolean isRepaired;
 
@@ -61,23 +61,23 @@ final class Raft {
      * @param commitIndex an index known to be committed, such as the last applied one; raised to the snapshot's index
      * @param knownAcks any earlier result of {@link #acknowledged}
      */
-    Raft(Member self, Settings settings, Rules rules, RandomGenerator random, Ballot ballot, RaftLog log, long committed, Map<Uuid, Long> known, long now) {
+    Raft(Member self, Settings settings, Rules rules, RandomGenerator random, ElectionState electionState, RaftLog log, long commitIndex, Map<Uuid, Long> knownAcks, long now) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
         this.random = random;
-        this.ballot = ballot;
+        this.electionState = electionState;
         this.log = log;
-        this.committed = Math.max(committed, log.snapshot().index());
-        acknowledged.putAll(known);
-        if (ballot.isIncomplete() || log.end().isBefore(ballot.membership()) || rules.hasLost(acknowledgedBy(self), log.last())) {
+        this.commitIndex = Math.max(commitIndex, log.snapshot().index());
+        acknowledged.putAll(knownAcks);
+        if (electionState.isIncomplete() || log.end().isBefore(electionState.membership()) || rules.hasLost(acknowledgedBy(self), log.lastIndex())) {
             beginRepair();
         }
         // The previous process may have responded to a leader just before it stopped.
-        this.promisedUntil = now + settings.shortestSilence();
-        this.learnersAwaitedUntil = now + (isIncomplete() ? (long) WAIT_IF_INCOMPLETE * settings.longestSilence() : settings.shortestSilence());
-        boolean isAlone = log.members().isMajority(voter -> voter.id().equals(self.id()));
-        this.role = new Following(null, now, isAlone ? now : patience(now), null);
+        this.promisedUntil = now + settings.minElectionTimeout();
+        this.learnerWaitDeadline = now + (isIncomplete() ? (long) WAIT_IF_INCOMPLETE * settings.maxElectionTimeout() : settings.minElectionTimeout());
+        boolean isOnlyVoter = log.members().isMajority(voter -> voter.id().equals(self.id()));
+        this.role = new Follower(null, now, isOnlyVoter ? now : electionDeadline(now), null);
     }
 
     RaftLog log() {
@@ -85,12 +85,12 @@ final class Raft {
     }
 
     long term() {
-        return ballot.term();
+        return electionState.term();
     }
 
     /** Returns whether the log may lack entries that this member acknowledged. */
     boolean isIncomplete() {
-        return ballot.isIncomplete();
+        return electionState.isIncomplete();
     }
 
     /**
@@ -105,7 +105,7 @@ final class Raft {
         return acknowledged.getOrDefault(member.id(), 0L);
     }
 
-    private void note(Map<Uuid, Long> voters) {
+    private void mergeAcknowledged(Map<Uuid, Long> voters) {
         voters.forEach((voter, index) -> {
             if (!voter.equals(self.id())) {
                 acknowledged.merge(voter, index, Math::max);
@@ -115,46 +115,46 @@ final class Raft {
 
     private void beginRepair() {
         acknowledged.remove(self.id());
-        keep(ballot.incomplete(true));
-        repair = random.nextLong() | 1;
+        setElectionState(electionState.withIncomplete(true));
+        repairId = random.nextLong() | 1;
         isRepaired = false;
     }
 
     /** The election state is written before the log, so it may only describe entries that are already durable. */
-    private void noteWrittenLog() {
+    private void recordPersistedLog() {
         if (isRepaired) {
             isRepaired = false;
-            repair = 0;
-            keep(ballot.incomplete(false));
+            repairId = 0;
+            setElectionState(electionState.withIncomplete(false));
         }
         if (!isIncomplete()) {
-            acknowledged.merge(self.id(), committed, Math::max);
+            acknowledged.merge(self.id(), commitIndex, Math::max);
         }
-        leadership().ifPresent(leading -> note(leading.acknowledged()));
+        asLeader().ifPresent(leader -> mergeAcknowledged(leader.acknowledged()));
         acknowledged.keySet().removeIf(id -> !id.equals(self.id()) && log.members().find(id).isEmpty());
         boolean othersVote = log.members().voters().stream().anyMatch(voter -> !voter.id().equals(self.id()));
-        Position membership = othersVote ? new Position(log.term(log.membersSince()), log.membersSince()) : Position.NONE;
-        if (!isIncomplete() || ballot.membership().isBefore(membership)) {
-            keep(ballot.having(membership));
+        Position membership = othersVote ? new Position(log.term(log.membersIndex()), log.membersIndex()) : Position.NONE;
+        if (!isIncomplete() || electionState.membership().isBefore(membership)) {
+            setElectionState(electionState.withMembership(membership));
         }
     }
 
     /** Returns the commit index: every member has, or will have, the same entries up to it. */
-    long committed() {
-        return committed;
+    long commitIndex() {
+        return commitIndex;
     }
 
     /** Returns the current leader, which may be this member. */
     Optional<Member> leader() {
         return switch (role) {
-            case Following following -> Optional.ofNullable(following.leader());
-            case Campaign _ -> Optional.empty();
-            case Leadership _ -> Optional.of(self);
+            case Follower follower -> Optional.ofNullable(follower.leader());
+            case Candidate _ -> Optional.empty();
+            case Leader _ -> Optional.of(self);
         };
     }
 
-    Optional<Leadership> leadership() {
-        return role instanceof Leadership leadership ? Optional.of(leadership) : Optional.empty();
+    Optional<Leader> asLeader() {
+        return role instanceof Leader leader ? Optional.of(leader) : Optional.empty();
     }
 
     /** Returns the latest time at which {@link #tick} must be called. */
@@ -167,14 +167,14 @@ final class Raft {
         if (now < role.deadline()) {
             return;
         }
-        if (role instanceof Leadership leadership) {
-            if (leadership.isDeserted(now)) {
-                role = new Following(null, now, patience(now), null);
+        if (role instanceof Leader leader) {
+            if (leader.hasLostQuorum(now)) {
+                role = new Follower(null, now, electionDeadline(now), null);
             }
-        } else if (log.members().votes(self.id())) {
-            campaign(Election.TRIAL, now);
+        } else if (log.members().isVoter(self.id())) {
+            startElection(Election.PRE_VOTE, now);
         } else {
-            role = new Following(null, now, patience(now), null);
+            role = new Follower(null, now, electionDeadline(now), null);
         }
     }
 
@@ -182,137 +182,137 @@ final class Raft {
      * Returns when a new randomized election timeout expires. The range grows after each failed election; with slow
      * disks, candidates would otherwise split the vote forever.
      */
-    private long patience(long now) {
-        return now + random.nextInt(settings.shortestSilence(), (settings.longestSilence() << Math.clamp(campaigns - 1, 0, MOST_DOUBLINGS)) + 1);
+    private long electionDeadline(long now) {
+        return now + random.nextInt(settings.minElectionTimeout(), (settings.maxElectionTimeout() << Math.clamp(electionAttempts - 1, 0, MAX_TIMEOUT_DOUBLINGS)) + 1);
     }
 
-    private void campaign(Election election, long now) {
-        if (election != Election.TRIAL) {
-            campaigns++;
-            keep(ballot.voting(term() + 1, self.id()));
+    private void startElection(Election election, long now) {
+        if (election != Election.PRE_VOTE) {
+            electionAttempts++;
+            setElectionState(electionState.withVote(term() + 1, self.id()));
         }
-        Campaign campaign = new Campaign(election == Election.TRIAL ? term() + 1 : term(), election, new HashMap<>(Map.of(self.id(), isIncomplete())), patience(now));
-        role = campaign;
-        boolean isUnsure = election == Election.TRIAL && (isIncomplete() || rules.asksLearners(log.members()));
-        for (Member asked : isUnsure ? log.members().all() : log.members().voters()) {
-            if (!asked.id().equals(self.id())) {
-                send(asked, new Message.VoteRequest(campaign.term(), election, log.last(), log.lastTerm(), isUnsure ? Candidate.UNSURE : Candidate.SURE,
-                        acknowledgedBy(asked)));
+        Candidate candidate = new Candidate(election == Election.PRE_VOTE ? term() + 1 : term(), election, new HashMap<>(Map.of(self.id(), isIncomplete())), electionDeadline(now));
+        role = candidate;
+        boolean isLogSuspect = election == Election.PRE_VOTE && (isIncomplete() || rules.consultsLearners(log.members()));
+        for (Member member : isLogSuspect ? log.members().all() : log.members().voters()) {
+            if (!member.id().equals(self.id())) {
+                send(member, new Message.VoteRequest(candidate.term(), election, log.lastIndex(), log.lastTerm(), isLogSuspect ? CandidateLog.SUSPECT : CandidateLog.TRUSTED,
+                        acknowledgedBy(member)));
             }
         }
-        count(campaign, now);
+        checkElectionResult(candidate, now);
     }
 
-    private void count(Campaign campaign, long now) {
-        if (!rules.knowsMembers(log.end(), ballot) || !rules.isElected(log.members(), campaign::hasConsent, voter -> campaign.consents().get(voter.id()))) {
+    private void checkElectionResult(Candidate candidate, long now) {
+        if (!rules.knowsMembers(log.end(), electionState) || !rules.isElected(log.members(), candidate::hasVoteFrom, voter -> candidate.votes().get(voter.id()))) {
             return;
         }
-        if (campaign.election() != Election.TRIAL) {
-            campaigns = 0;
+        if (candidate.election() != Election.PRE_VOTE) {
+            electionAttempts = 0;
             isRepaired = isIncomplete();
-            role = new Leadership(self.id(), term(), settings, rules, log, committed, now);
-        } else if (!rules.asksLearners(log.members()) || now >= learnersAwaitedUntil || log.members().all().stream().allMatch(campaign::hasConsent)) {
-            campaign(Election.REAL, now);
+            role = new Leader(self.id(), term(), settings, rules, log, commitIndex, now);
+        } else if (!rules.consultsLearners(log.members()) || now >= learnerWaitDeadline || log.members().all().stream().allMatch(candidate::hasVoteFrom)) {
+            startElection(Election.VOTE, now);
         }
     }
 
-    private void keep(Ballot next) {
-        isBallotNew |= !next.equals(ballot);
-        ballot = next;
+    private void setElectionState(ElectionState next) {
+        isElectionStateDirty |= !next.equals(electionState);
+        electionState = next;
     }
 
-    void received(Member from, Message message, long now) {
-        if (message instanceof Message.Vote vote && !vote.isGranted()) {
-            learnersAwaitedUntil = Math.max(learnersAwaitedUntil, now + (long) WAIT_AFTER_REFUSAL * settings.longestSilence());
+    void receive(Member from, Message message, long now) {
+        if (message instanceof Message.VoteResponse vote && !vote.isGranted()) {
+            learnerWaitDeadline = Math.max(learnerWaitDeadline, now + (long) WAIT_AFTER_REJECTION * settings.maxElectionTimeout());
         }
         switch (message) {
-            case Message.Missing missing -> handleMissingEntries(missing, now);
-            case Message.Wish wish -> grant(wish, now);
-            case Message.VoteRequest request -> answer(from, request, now);
-            case Message.Vote vote when vote.election() == Election.TRIAL && vote.isGranted() -> counted(from, vote, now);
+            case Message.MissingEntries missing -> handleMissingEntries(missing, now);
+            case Message.LeaderRequest request -> handleLeaderRequest(request, now);
+            case Message.VoteRequest request -> handleVoteRequest(from, request, now);
+            case Message.VoteResponse vote when vote.election() == Election.PRE_VOTE && vote.isGranted() -> handleVoteResponse(from, vote, now);
             default -> {
                 if (message.term() > term()) {
-                    follow(message.term(), now);
+                    becomeFollower(message.term(), now);
                 }
                 if (message.term() == term()) {
-                    inTerm(from, message, now);
-                } else if (message instanceof Message.Append || message instanceof Message.Piece) {
+                    handleInCurrentTerm(from, message, now);
+                } else if (message instanceof Message.AppendEntriesRequest || message instanceof Message.InstallSnapshotRequest) {
                     // The sender is a stale leader. This response carries the new term to it.
-                    send(from, new Message.Appended(term(), 0, false, 0, 0, 0));
+                    send(from, new Message.AppendEntriesResponse(term(), 0, false, 0, 0, 0));
                 }
             }
         }
     }
 
-    private void inTerm(Member from, Message message, long now) {
+    private void handleInCurrentTerm(Member from, Message message, long now) {
         switch (message) {
-            case Message.Vote vote -> counted(from, vote, now);
-            case Message.Append append -> handleAppendEntries(from, append, now);
-            case Message.Piece piece -> handleInstallSnapshot(from, piece, now);
-            case Message.Appended answer -> leadership().ifPresent(leading -> leading.answered(from, answer, now));
-            case Message.Received answer -> leadership().ifPresent(leading -> leading.answered(from, answer, now));
-            case Message.TakeOver _ when log.members().votes(self.id()) && role instanceof Following -> campaign(Election.HANDOVER, now);
-            case Message.TakeOver _, Message.VoteRequest _, Message.Missing _, Message.Wish _ -> { }
+            case Message.VoteResponse vote -> handleVoteResponse(from, vote, now);
+            case Message.AppendEntriesRequest request -> handleAppendEntries(from, request, now);
+            case Message.InstallSnapshotRequest chunk -> handleInstallSnapshot(from, chunk, now);
+            case Message.AppendEntriesResponse response -> asLeader().ifPresent(leader -> leader.onResponse(from, response, now));
+            case Message.InstallSnapshotResponse response -> asLeader().ifPresent(leader -> leader.onResponse(from, response, now));
+            case Message.TimeoutNow _ when log.members().isVoter(self.id()) && role instanceof Follower -> startElection(Election.TRANSFER, now);
+            case Message.TimeoutNow _, Message.VoteRequest _, Message.MissingEntries _, Message.LeaderRequest _ -> { }
         }
-        leadership().ifPresent(leading -> committed = leading.committed());
+        asLeader().ifPresent(leader -> commitIndex = leader.commitIndex());
     }
 
-    private void follow(long term, long now) {
-        if (role instanceof Following following && following.leader() != null) {
-            promisedUntil = Math.max(promisedUntil, following.heard() + settings.shortestSilence());
+    private void becomeFollower(long term, long now) {
+        if (role instanceof Follower follower && follower.leader() != null) {
+            promisedUntil = Math.max(promisedUntil, follower.lastContact() + settings.minElectionTimeout());
         }
-        keep(ballot.voting(term, null));
-        role = new Following(null, now, patience(now), null);
+        setElectionState(electionState.withVote(term, null));
+        role = new Follower(null, now, electionDeadline(now), null);
     }
 
-    private void counted(Member from, Message.Vote vote, long now) {
-        if (role instanceof Campaign campaign) {
-            campaign.count(from.id(), vote);
-            count(campaign, now);
+    private void handleVoteResponse(Member from, Message.VoteResponse vote, long now) {
+        if (role instanceof Candidate candidate) {
+            candidate.recordVote(from.id(), vote);
+            checkElectionResult(candidate, now);
         }
     }
 
-    private void answer(Member from, Message.VoteRequest request, long now) {
-        boolean isTrial = request.election() == Election.TRIAL;
-        if (!isIncomplete() && rules.hasLost(request.receiverHad(), log.last())) {
-            keep(ballot.having(new Position(log.lastTerm(), request.receiverHad())));
+    private void handleVoteRequest(Member from, Message.VoteRequest request, long now) {
+        boolean isPreVote = request.election() == Election.PRE_VOTE;
+        if (!isIncomplete() && rules.hasLost(request.receiverAckedIndex(), log.lastIndex())) {
+            setElectionState(electionState.withMembership(new Position(log.lastTerm(), request.receiverAckedIndex())));
             beginRepair();
         }
-        if (request.election() != Election.HANDOVER && (now < promisedUntil || hasLeaderBut(from, now))) {
-            leadership().ifPresent(leading -> leading.greet(from, now));
-            if (isTrial) {
-                send(from, new Message.Vote(term(), Election.TRIAL, false, isIncomplete()));
+        if (request.election() != Election.TRANSFER && (now < promisedUntil || hasLiveLeaderOtherThan(from, now))) {
+            asLeader().ifPresent(leader -> leader.onVoteRequest(from, now));
+            if (isPreVote) {
+                send(from, new Message.VoteResponse(term(), Election.PRE_VOTE, false, isIncomplete()));
             }
             return;
         }
-        boolean isUpToDate = rules.isUpToDate(request.last(), request.lastTerm(), log) && rules.knowsMembers(new Position(request.lastTerm(), request.last()), ballot)
-                && !rules.hasLost(acknowledgedBy(from), request.last()) && !(isIncomplete() && request.candidate() == Candidate.EARLIER_RELEASE);
-        if (isTrial) {
-            if (request.candidate() == Candidate.UNSURE && request.last() < log.last() && log.term(request.last()) == request.lastTerm()) {
-                send(from, new Message.Missing(term(), log.after(request.last(), log.last(), settings.pieceSize())));
+        boolean isUpToDate = rules.isUpToDate(request.lastLogIndex(), request.lastLogTerm(), log) && rules.knowsMembers(new Position(request.lastLogTerm(), request.lastLogIndex()), electionState)
+                && !rules.hasLost(acknowledgedBy(from), request.lastLogIndex()) && !(isIncomplete() && request.candidateLog() == CandidateLog.EARLIER_RELEASE);
+        if (isPreVote) {
+            if (request.candidateLog() == CandidateLog.SUSPECT && request.lastLogIndex() < log.lastIndex() && log.term(request.lastLogIndex()) == request.lastLogTerm()) {
+                send(from, new Message.MissingEntries(term(), log.entriesAfter(request.lastLogIndex(), log.lastIndex(), settings.chunkSize())));
             }
             boolean isGranted = request.term() > term() && isUpToDate;
-            send(from, new Message.Vote(isGranted ? request.term() : term(), Election.TRIAL, isGranted, isIncomplete()));
+            send(from, new Message.VoteResponse(isGranted ? request.term() : term(), Election.PRE_VOTE, isGranted, isIncomplete()));
             return;
         }
         if (request.term() > term()) {
-            follow(request.term(), now);
+            becomeFollower(request.term(), now);
         }
-        boolean isGranted = request.term() == term() && isUpToDate && rules.mayVote(ballot, from.id());
+        boolean isGranted = request.term() == term() && isUpToDate && rules.mayVote(electionState, from.id());
         if (isGranted) {
-            keep(ballot.voting(term(), from.id()));
-            role = new Following(null, now, patience(now), null);
+            setElectionState(electionState.withVote(term(), from.id()));
+            role = new Follower(null, now, electionDeadline(now), null);
         }
-        send(from, new Message.Vote(term(), request.election(), isGranted, isIncomplete()));
+        send(from, new Message.VoteResponse(term(), request.election(), isGranted, isIncomplete()));
     }
 
     /** Leader stickiness: a partitioned or removed member must not depose a live leader. */
-    private boolean hasLeaderBut(Member requester, long now) {
+    private boolean hasLiveLeaderOtherThan(Member requester, long now) {
         return switch (role) {
-            case Leadership _ -> true;
-            case Campaign _ -> false;
-            case Following following -> following.leader() != null && !following.leader().id().equals(requester.id())
-                    && now - following.heard() < settings.shortestSilence();
+            case Leader _ -> true;
+            case Candidate _ -> false;
+            case Follower follower -> follower.leader() != null && !follower.leader().id().equals(requester.id())
+                    && now - follower.lastContact() < settings.minElectionTimeout();
         };
     }
 
@@ -320,70 +320,70 @@ final class Raft {
      * Extends the log with the entries that follow it in another member's log. This is as safe as a delayed
      * AppendEntries from a former leader, and acknowledges nothing.
      */
-    private void handleMissingEntries(Message.Missing missing, long now) {
-        Stretch stretch = missing.stretch();
-        if (leader().isPresent() || !log.end().equals(new Position(stretch.previousTerm(), stretch.previous()))) {
+    private void handleMissingEntries(Message.MissingEntries missing, long now) {
+        EntryBatch batch = missing.batch();
+        if (leader().isPresent() || !log.end().equals(new Position(batch.prevLogTerm(), batch.prevLogIndex()))) {
             return;
         }
         if (missing.term() > term()) {
-            follow(missing.term(), now);
+            becomeFollower(missing.term(), now);
         }
-        if (!isIncomplete() && rules.asksLearners(log.members())) {
+        if (!isIncomplete() && rules.consultsLearners(log.members())) {
             beginRepair();
         }
-        log.accept(stretch, committed);
+        log.accept(batch, commitIndex);
         // The votes so far were granted for a different log, which may have listed different voters.
-        role = new Following(null, now, patience(now), null);
+        role = new Follower(null, now, electionDeadline(now), null);
     }
 
-    private void handleAppendEntries(Member leader, Message.Append append, long now) {
-        campaigns = 0;
-        role = new Following(leader, now, patience(now), null);
-        Stretch stretch = append.stretch();
-        if (!isIncomplete() && append.receipt() != null && rules.hasLost(append.receipt().matched(), log.last())) {
+    private void handleAppendEntries(Member leader, Message.AppendEntriesRequest request, long now) {
+        electionAttempts = 0;
+        role = new Follower(leader, now, electionDeadline(now), null);
+        EntryBatch batch = request.batch();
+        if (!isIncomplete() && request.ackState() != null && rules.hasLost(request.ackState().matchIndex(), log.lastIndex())) {
             // A stale copy of the directory may have lost its vote in this term, and any membership change.
-            keep(ballot.voting(term(), leader.id()).having(new Position(term(), append.receipt().matched())));
+            setElectionState(electionState.withVote(term(), leader.id()).withMembership(new Position(term(), request.ackState().matchIndex())));
             beginRepair();
         }
-        if (append.receipt() != null) {
-            note(append.receipt().voters());
+        if (request.ackState() != null) {
+            mergeAcknowledged(request.ackState().voters());
         }
-        if (log.accept(stretch, Math.max(committed, acknowledgedBy(self)))) {
-            isRepaired |= isIncomplete() && rules.isRepaired(append, repair, log);
+        if (log.accept(batch, Math.max(commitIndex, acknowledgedBy(self)))) {
+            isRepaired |= isIncomplete() && rules.isRepaired(request, repairId, log);
             // Entries after this batch are not known to match the leader's.
-            committed = Math.max(committed, Math.min(append.committed(), stretch.end()));
-            send(leader, new Message.Appended(term(), append.round(), true, stretch.end(), 0, repair));
+            commitIndex = Math.max(commitIndex, Math.min(request.leaderCommit(), batch.lastIndex()));
+            send(leader, new Message.AppendEntriesResponse(term(), request.round(), true, batch.lastIndex(), 0, repairId));
         } else {
-            long agreement = log.agreement(stretch.previous(), stretch.previousTerm());
-            send(leader, new Message.Appended(term(), append.round(), false, agreement, log.term(agreement), repair));
+            long possibleMatch = log.findPossibleMatch(batch.prevLogIndex(), batch.prevLogTerm());
+            send(leader, new Message.AppendEntriesResponse(term(), request.round(), false, possibleMatch, log.term(possibleMatch), repairId));
         }
     }
 
-    private void handleInstallSnapshot(Member leader, Message.Piece piece, long now) {
-        Arrival arrival = role instanceof Following following && following.arrival() != null && following.arrival().isOf(piece) ? following.arrival()
-                : new Arrival(piece);
-        role = new Following(leader, now, patience(now), arrival);
-        if (piece.index() > committed) {
-            arrival.add(piece);
-            if (arrival.received() < piece.size()) {
-                send(leader, new Message.Received(term(), piece.round(), piece.index(), arrival.received()));
+    private void handleInstallSnapshot(Member leader, Message.InstallSnapshotRequest chunk, long now) {
+        IncomingSnapshot incoming = role instanceof Follower follower && follower.incomingSnapshot() != null && follower.incomingSnapshot().matches(chunk) ? follower.incomingSnapshot()
+                : new IncomingSnapshot(chunk);
+        role = new Follower(leader, now, electionDeadline(now), incoming);
+        if (chunk.lastIncludedIndex() > commitIndex) {
+            incoming.add(chunk);
+            if (incoming.bytesReceived() < chunk.size()) {
+                send(leader, new Message.InstallSnapshotResponse(term(), chunk.round(), chunk.lastIncludedIndex(), incoming.bytesReceived()));
                 return;
             }
-            log.install(new Snapshot(piece.index(), piece.indexTerm(), piece.members(), arrival.bytes()));
-            committed = piece.index();
+            log.install(new Snapshot(chunk.lastIncludedIndex(), chunk.lastIncludedTerm(), chunk.members(), incoming.bytes()));
+            commitIndex = chunk.lastIncludedIndex();
         }
-        role = new Following(leader, now, patience(now), null);
-        send(leader, new Message.Appended(term(), piece.round(), true, committed, 0, repair));
+        role = new Follower(leader, now, electionDeadline(now), null);
+        send(leader, new Message.AppendEntriesResponse(term(), chunk.round(), true, commitIndex, 0, repairId));
     }
 
     /** Returns whether this member is the leader and has appended the request; if not, the caller must retry. */
-    boolean grant(Message.Wish wish, long now) {
-        return role instanceof Leadership leadership && leadership.grant(wish, now);
+    boolean handleLeaderRequest(Message.LeaderRequest request, long now) {
+        return role instanceof Leader leader && leader.handleRequest(request, now);
     }
 
     /** Compacts the log, given the state machine's state at an applied index. */
     void compact(long applied, byte[] state, long now) {
-        log.compact(applied, state, leadership().map(leading -> leading.needed(now)).orElse(applied), settings);
+        log.compact(applied, state, asLeader().map(leader -> leader.minMatchIndex(now)).orElse(applied), settings);
     }
 
     private void send(Member to, Message message) {
@@ -392,23 +392,23 @@ final class Raft {
 
     /** Returns and clears the pending writes and messages. */
     Effects effects(long now) {
-        leadership().ifPresent(leading -> leading.speak(now, this::send));
+        asLeader().ifPresent(leader -> leader.sendRequests(now, this::send));
         if (log.isWritten()) {
-            noteWrittenLog();
+            recordPersistedLog();
         }
-        Snapshot snapshot = log.isBegunAnew() ? log.snapshot() : null;
-        Effects effects = new Effects(isBallotNew ? ballot : null, snapshot, log.unwritten(), List.copyOf(messages));
-        isBallotNew = false;
+        Snapshot snapshot = log.needsRewrite() ? log.snapshot() : null;
+        Effects effects = new Effects(isElectionStateDirty ? electionState : null, snapshot, log.takeUnwritten(), List.copyOf(messages));
+        isElectionStateDirty = false;
         messages.clear();
         return effects;
     }
 
     /** Returns the heartbeats to send during a write. Must be called before the write starts. */
-    Presence presence() {
+    FsyncHeartbeats fsyncHeartbeats() {
         return switch (role) {
-            case Following following -> new Presence(term(), following.leader() == null ? null : following.leader().id(), List.of());
-            case Campaign _ -> new Presence(term(), null, List.of());
-            case Leadership leading -> new Presence(term(), null, leading.signs());
+            case Follower follower -> new FsyncHeartbeats(term(), follower.leader() == null ? null : follower.leader().id(), List.of());
+            case Candidate _ -> new FsyncHeartbeats(term(), null, List.of());
+            case Leader leader -> new FsyncHeartbeats(term(), null, leader.heartbeats());
         };
     }
 
@@ -418,15 +418,15 @@ final class Raft {
      *
      * @param heartbeats the heartbeats that were exchanged during the write
      */
-    void stored(Presence presence, long now) {
-        noteWrittenLog();
+    void onPersisted(FsyncHeartbeats heartbeats, long now) {
+        recordPersistedLog();
         switch (role) {
-            case Following following -> role = new Following(following.leader(), presence.heard(following.leader(), following.heard()), Math.max(following.deadline(), patience(now)),
-                    following.arrival());
-            case Campaign campaign -> role = new Campaign(campaign.term(), campaign.election(), campaign.consents(), patience(now));
-            case Leadership leading -> {
-                leading.onPersisted(log.last());
-                committed = leading.committed();
+            case Follower follower -> role = new Follower(follower.leader(), heartbeats.lastContact(follower.leader(), follower.lastContact()), Math.max(follower.deadline(), electionDeadline(now)),
+                    follower.incomingSnapshot());
+            case Candidate candidate -> role = new Candidate(candidate.term(), candidate.election(), candidate.votes(), electionDeadline(now));
+            case Leader leader -> {
+                leader.onPersisted(log.lastIndex());
+                commitIndex = leader.commitIndex();
             }
         }
     }

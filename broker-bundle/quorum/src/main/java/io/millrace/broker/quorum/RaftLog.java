@@ -13,45 +13,45 @@ final class RaftLog {
 
     private final Rules rules;
     private Snapshot snapshot;
-    private long base;
+    private long baseIndex;
     private long baseTerm;
     private final List<Entry> entries;
     private final TreeMap<Long, Members> members = new TreeMap<>();
     /** The bytes of the entries after the snapshot. */
     private long size;
     /** The log is unchanged up to this index since the last write. */
-    private long written;
-    private boolean isBegunAnew;
+    private long writtenIndex;
+    private boolean needsRewrite;
 
     /**
      * Loads the stored log. If the snapshot is newer than the entries, it came from a leader, and the process stopped
      * before it had rewritten the log file.
      */
-    RaftLog(Snapshot snapshot, Stretch stretch, Rules rules) {
+    RaftLog(Snapshot snapshot, EntryBatch batch, Rules rules) {
         this.rules = rules;
         this.snapshot = snapshot;
-        this.base = stretch.previous();
-        this.baseTerm = stretch.previousTerm();
-        this.entries = new ArrayList<>(stretch.entries());
+        this.baseIndex = batch.prevLogIndex();
+        this.baseTerm = batch.prevLogTerm();
+        this.entries = new ArrayList<>(batch.entries());
         if (term(snapshot.index()) == snapshot.term()) {
-            this.written = last();
-            index();
+            this.writtenIndex = lastIndex();
+            rebuildCache();
         } else {
             install(snapshot);
         }
     }
 
     /** Rebuilds the cached values that derive from the entries. */
-    private void index() {
+    private void rebuildCache() {
         members.clear();
         members.put(snapshot.index(), snapshot.members());
         size = 0;
-        for (long index = Math.max(base, snapshot.index()) + 1; index <= last(); index++) {
-            note(index, entry(index));
+        for (long index = Math.max(baseIndex, snapshot.index()) + 1; index <= lastIndex(); index++) {
+            track(index, entry(index));
         }
     }
 
-    private void note(long index, Entry entry) {
+    private void track(long index, Entry entry) {
         size += entry.bytes().length;
         if (entry.kind() == Entry.Kind.MEMBERS) {
             members.put(index, Members.read(ByteBuffer.wrap(entry.bytes())));
@@ -62,32 +62,32 @@ final class RaftLog {
         return snapshot;
     }
 
-    long last() {
-        return base + entries.size();
+    long lastIndex() {
+        return baseIndex + entries.size();
     }
 
     long lastTerm() {
-        return term(last());
+        return term(lastIndex());
     }
 
     Position end() {
-        return new Position(lastTerm(), last());
+        return new Position(lastTerm(), lastIndex());
     }
 
     boolean isWritten() {
-        return !isBegunAnew && written == last();
+        return !needsRewrite && writtenIndex == lastIndex();
     }
 
     /** Returns the term of that entry, or -1 if the entry does not exist or was compacted. */
     long term(long index) {
-        if (index == base) {
+        if (index == baseIndex) {
             return baseTerm;
         }
-        return index < base || index > last() ? -1 : entry(index).term();
+        return index < baseIndex || index > lastIndex() ? -1 : entry(index).term();
     }
 
     Entry entry(long index) {
-        return entries.get((int) (index - base - 1));
+        return entries.get((int) (index - baseIndex - 1));
     }
 
     /** Returns the latest configuration. It takes effect as soon as it is appended, before it is committed. */
@@ -96,7 +96,7 @@ final class RaftLog {
     }
 
     /** Returns the index of the latest configuration; 0 if there is none. */
-    long membersSince() {
+    long membersIndex() {
         return members.lastKey();
     }
 
@@ -106,7 +106,7 @@ final class RaftLog {
 
     void append(Entry entry) {
         entries.add(entry);
-        note(last(), entry);
+        track(lastIndex(), entry);
     }
 
     /**
@@ -115,35 +115,35 @@ final class RaftLog {
      *
      * @return whether the previous entry matches, so that the log now contains the whole batch
      */
-    boolean accept(Stretch leaders, long committed) {
-        if (leaders.previous() >= base && term(leaders.previous()) != leaders.previousTerm()) {
+    boolean accept(EntryBatch fromLeader, long commitIndex) {
+        if (fromLeader.prevLogIndex() >= baseIndex && term(fromLeader.prevLogIndex()) != fromLeader.prevLogTerm()) {
             return false;
         }
-        long index = leaders.previous();
-        for (Entry entry : leaders.entries()) {
+        long index = fromLeader.prevLogIndex();
+        for (Entry entry : fromLeader.entries()) {
             index++;
-            if (index <= base) {
+            if (index <= baseIndex) {
                 continue;
             }
-            if (index <= last() && rules.conflict(term(index), entry.term())) {
-                if (index <= committed) {
+            if (index <= lastIndex() && rules.conflicts(term(index), entry.term())) {
+                if (index <= commitIndex) {
                     throw new IllegalStateException("the leader's metadata lacks a change that this node knows to be committed (entry " + index + " of term " + term(index)
                             + "; the leader's is of term " + entry.term() + "), for example because a node was restored from a backup. To keep the change, stop all nodes and run"
                             + " 'millrace cluster recover' on this one; to discard it, run 'millrace cluster recover --rejoin' here");
                 }
-                cut(index - 1);
+                truncateAfter(index - 1);
             }
-            if (index > last()) {
+            if (index > lastIndex()) {
                 append(entry);
             }
         }
         return true;
     }
 
-    private void cut(long end) {
-        entries.subList((int) (end - base), entries.size()).clear();
-        written = Math.min(written, end);
-        index();
+    private void truncateAfter(long end) {
+        entries.subList((int) (end - baseIndex), entries.size()).clear();
+        writtenIndex = Math.min(writtenIndex, end);
+        rebuildCache();
     }
 
     /**
@@ -152,33 +152,33 @@ final class RaftLog {
      *
      * @return the last index, up to the given one, whose term is not higher; a compacted index if that is unknown
      */
-    long agreement(long index, long term) {
-        long at = Math.min(index, last());
-        while (at >= base && term(at) > term) {
-            at--;
+    long findPossibleMatch(long index, long term) {
+        long candidate = Math.min(index, lastIndex());
+        while (candidate >= baseIndex && term(candidate) > term) {
+            candidate--;
         }
-        return at;
+        return candidate;
     }
 
     /** Returns the entries after that index, up to about {@code maxBytes}, but at least one if there is any. */
-    Stretch after(long previous, long end, int bytes) {
-        List<Entry> some = new ArrayList<>();
-        long left = bytes;
-        for (long index = previous + 1; index <= end && (some.isEmpty() || left >= entry(index).bytes().length); index++) {
-            some.add(entry(index));
-            left -= entry(index).bytes().length;
+    EntryBatch entriesAfter(long prevLogIndex, long end, int maxBytes) {
+        List<Entry> batch = new ArrayList<>();
+        long remaining = maxBytes;
+        for (long index = prevLogIndex + 1; index <= end && (batch.isEmpty() || remaining >= entry(index).bytes().length); index++) {
+            batch.add(entry(index));
+            remaining -= entry(index).bytes().length;
         }
-        return new Stretch(previous, term(previous), some);
+        return new EntryBatch(prevLogIndex, term(prevLogIndex), batch);
     }
 
     /** Returns whether the applied entries exceed both the snapshot threshold and the size of the last snapshot. */
-    boolean isLong(long applied, Settings settings) {
-        long worthIt = Math.max(settings.snapshotAfter(), snapshot.bytes().length);
+    boolean shouldSnapshot(long applied, Settings settings) {
+        long threshold = Math.max(settings.snapshotThreshold(), snapshot.bytes().length);
         long replaced = size;
-        for (long index = last(); index > applied && replaced > worthIt; index--) {
+        for (long index = lastIndex(); index > applied && replaced > threshold; index--) {
             replaced -= entry(index).bytes().length;
         }
-        return replaced > worthIt;
+        return replaced > threshold;
     }
 
     /**
@@ -187,45 +187,45 @@ final class RaftLog {
      *
      * @param minMatchIndex the last index of the slowest follower
      */
-    void compact(long index, byte[] state, long needed, Settings settings) {
+    void compact(long index, byte[] state, long minMatchIndex, Settings settings) {
         snapshot = new Snapshot(index, term(index), membersAt(index), state);
-        long begin = index;
-        long kept = 0;
-        while (begin > base && (kept += entry(begin).bytes().length) <= (begin > needed ? settings.snapshotAfter() : settings.keptSize())) {
-            begin--;
+        long newBase = index;
+        long retained = 0;
+        while (newBase > baseIndex && (retained += entry(newBase).bytes().length) <= (newBase > minMatchIndex ? settings.snapshotThreshold() : settings.retainedBytes())) {
+            newBase--;
         }
-        baseTerm = term(begin);
-        entries.subList(0, (int) (begin - base)).clear();
-        base = begin;
-        isBegunAnew = true;
-        index();
+        baseTerm = term(newBase);
+        entries.subList(0, (int) (newBase - baseIndex)).clear();
+        baseIndex = newBase;
+        needsRewrite = true;
+        rebuildCache();
     }
 
     /** Installs a leader's snapshot. The entries after it are kept if the log matches its last index and term. */
-    void install(Snapshot leaders) {
-        if (term(leaders.index()) == leaders.term()) {
-            entries.subList(0, (int) (leaders.index() - base)).clear();
+    void install(Snapshot fromLeader) {
+        if (term(fromLeader.index()) == fromLeader.term()) {
+            entries.subList(0, (int) (fromLeader.index() - baseIndex)).clear();
         } else {
             entries.clear();
         }
-        snapshot = leaders;
-        base = leaders.index();
-        baseTerm = leaders.term();
-        isBegunAnew = true;
-        index();
+        snapshot = fromLeader;
+        baseIndex = fromLeader.index();
+        baseTerm = fromLeader.term();
+        needsRewrite = true;
+        rebuildCache();
     }
 
     /** Returns whether the latest snapshot is not written yet, so that the whole log file must be rewritten. */
-    boolean isBegunAnew() {
-        return isBegunAnew;
+    boolean needsRewrite() {
+        return needsRewrite;
     }
 
     /** Returns the entries to write, and marks them as written; null if there are none. */
-    Stretch unwritten() {
-        Stretch stretch = isBegunAnew ? new Stretch(base, baseTerm, List.copyOf(entries))
-                : written < last() ? after(written, last(), Integer.MAX_VALUE) : null;
-        written = last();
-        isBegunAnew = false;
-        return stretch;
+    EntryBatch takeUnwritten() {
+        EntryBatch batch = needsRewrite ? new EntryBatch(baseIndex, baseTerm, List.copyOf(entries))
+                : writtenIndex < lastIndex() ? entriesAfter(writtenIndex, lastIndex(), Integer.MAX_VALUE) : null;
+        writtenIndex = lastIndex();
+        needsRewrite = false;
+        return batch;
     }
 }

@@ -15,7 +15,7 @@ final class Rounds {
     }
 
     /** Returns a negative round, so that the rejection of a plain heartbeat always counts as stale. */
-    static long ofSign(long now) {
+    static long forHeartbeat(long now) {
         return -now * PER_MILLISECOND;
     }
 

@@ -21,108 +21,108 @@ import org.apache.kafka.common.Uuid;
  */
 final class Store implements AutoCloseable {
 
-    static final String MEND = "if the other nodes are running, run 'millrace cluster recover --rejoin' and start this one with --join; otherwise restore it from a backup";
+    static final String REPAIR_HINT = "if the other nodes are running, run 'millrace cluster recover --rejoin' and start this one with --join; otherwise restore it from a backup";
     private static final String INCOMPLETE = "incomplete";
     private static final byte VERSION = 1;
 
-    private record Owned(Member self, Ballot ballot) {
+    private record BallotFile(Member self, ElectionState electionState) {
     }
 
     /** The content of a directory. */
-    record Content(Member self, Ballot ballot, Snapshot snapshot, LogFile.Content log) {
+    record Content(Member self, ElectionState electionState, Snapshot snapshot, LogFile.Content log) {
     }
 
-    private final Path folder;
+    private final Path directory;
     private final Member self;
-    private final Channels channels;
-    private final Ballot ballot;
+    private final FileOpener opener;
+    private final ElectionState electionState;
     private final Snapshot snapshot;
-    private final Stretch entries;
+    private final EntryBatch entries;
     private LogFile log;
 
-    private Store(Path folder, Member self, Ballot ballot, Snapshot snapshot, Stretch entries, LogFile log, Channels channels) {
-        this.folder = folder;
+    private Store(Path directory, Member self, ElectionState electionState, Snapshot snapshot, EntryBatch entries, LogFile log, FileOpener opener) {
+        this.directory = directory;
         this.self = self;
-        this.ballot = ballot;
+        this.electionState = electionState;
         this.snapshot = snapshot;
         this.entries = entries;
         this.log = log;
-        this.channels = channels;
+        this.opener = opener;
     }
 
     /** Creates a log that starts with that snapshot. */
-    static Store create(Path folder, Member self, Snapshot first, Channels channels) throws IOException {
-        Files.createDirectories(folder);
-        if (owner(folder).isPresent()) {
-            throw new IOException(folder + " already contains a metadata log; open it, or delete the directory if other members have all its entries");
+    static Store create(Path directory, Member self, Snapshot first, FileOpener opener) throws IOException {
+        Files.createDirectories(directory);
+        if (owner(directory).isPresent()) {
+            throw new IOException(directory + " already contains a metadata log; open it, or delete the directory if other members have all its entries");
         }
-        write(folder, first);
-        Stretch nothing = new Stretch(first.index(), first.term(), List.of());
-        Store store = new Store(folder, self, new Ballot(first.term(), null), first, nothing, newLog(folder, nothing, channels), channels);
-        store.write(store.ballot);
+        write(directory, first);
+        EntryBatch empty = new EntryBatch(first.index(), first.term(), List.of());
+        Store store = new Store(directory, self, new ElectionState(first.term(), null), first, empty, newLog(directory, empty, opener), opener);
+        store.write(store.electionState);
         return store;
     }
 
     /** @param isSuspect whether this process last used the directory through a store that {@link #isSuspect} */
-    static Store open(Path folder, Member self, boolean isDoubtful, Channels channels) throws IOException {
+    static Store open(Path directory, Member self, boolean isSuspect, FileOpener opener) throws IOException {
         // A killed process may have renamed a file without syncing the directory.
-        DurableFile.syncFolder(folder);
-        Content owned = read(folder);
-        if (!owned.self.id().equals(self.id()) || owned.self.node() != self.node()) {
-            throw new IOException(folder + " contains the metadata log of " + owned.self + ", not of " + self + "; check the node's directory settings");
+        DurableFile.syncFolder(directory);
+        Content stored = read(directory);
+        if (!stored.self.id().equals(self.id()) || stored.self.node() != self.node()) {
+            throw new IOException(directory + " contains the metadata log of " + stored.self + ", not of " + self + "; check the node's directory settings");
         }
-        Path file = folder.resolve("log");
-        LogFile.Content content = owned.log;
+        Path file = directory.resolve("log");
+        LogFile.Content content = stored.log;
         // A write torn by a crash looks the same as an acknowledged write that the disk lost. Only a process whose own
         // write failed knows the difference.
-        Ballot ballot = content.isWhole() || isDoubtful ? owned.ballot : owned.ballot.incomplete(true);
-        if (!content.isWhole()) {
-            markIncomplete(folder, ballot);
-            LogFile.cutOff(file, content.end());
+        ElectionState electionState = content.isIntact() || isSuspect ? stored.electionState : stored.electionState.withIncomplete(true);
+        if (!content.isIntact()) {
+            markIncomplete(directory, electionState);
+            LogFile.truncateTail(file, content.end());
         }
         // A killed process may not have synced the file, and this one will rely on what it has read.
         DurableFile.sync(file);
-        LogFile log = isDoubtful ? newLog(folder, content.entries(), channels) : LogFile.open(file, content.mark(), channels);
-        Store store = new Store(folder, self, ballot, owned.snapshot, content.entries(), log, channels);
-        if (!owned.self.equals(self)) {
-            store.write(ballot);
+        LogFile log = isSuspect ? newLog(directory, content.entries(), opener) : LogFile.open(file, content.marker(), opener);
+        Store store = new Store(directory, self, electionState, stored.snapshot, content.entries(), log, opener);
+        if (!stored.self.equals(self)) {
+            store.write(electionState);
         }
         return store;
     }
 
     /** Reads the directory without modifying it. */
-    static Content read(Path folder) throws IOException {
-        Owned owned = owned(folder);
-        Snapshot snapshot = snapshot(folder);
-        LogFile.Content log = LogFile.read(folder.resolve("log"));
-        if (log.entries().previous() > snapshot.index()) {
-            throw new IOException(folder.resolve("snapshot") + " is older than the log in the same directory; " + MEND);
+    static Content read(Path directory) throws IOException {
+        BallotFile stored = readBallotFile(directory);
+        Snapshot snapshot = readSnapshot(directory);
+        LogFile.Content log = LogFile.read(directory.resolve("log"));
+        if (log.entries().prevLogIndex() > snapshot.index()) {
+            throw new IOException(directory.resolve("snapshot") + " is older than the log in the same directory; " + REPAIR_HINT);
         }
-        return new Content(owned.self, owned.ballot, snapshot, log);
+        return new Content(stored.self, stored.electionState, snapshot, log);
     }
 
-    private static void markIncomplete(Path folder, Ballot ballot) throws IOException {
-        if (ballot.isIncomplete() && Files.notExists(folder.resolve(INCOMPLETE))) {
-            DurableFile.replace(folder.resolve(INCOMPLETE), "");
+    private static void markIncomplete(Path directory, ElectionState electionState) throws IOException {
+        if (electionState.isIncomplete() && Files.notExists(directory.resolve(INCOMPLETE))) {
+            DurableFile.replace(directory.resolve(INCOMPLETE), "");
         }
     }
 
-    private static LogFile newLog(Path folder, Stretch entries, Channels channels) throws IOException {
-        return LogFile.replace(folder.resolve("log"), entries, ThreadLocalRandom.current().nextLong(), channels);
+    private static LogFile newLog(Path directory, EntryBatch entries, FileOpener opener) throws IOException {
+        return LogFile.replace(directory.resolve("log"), entries, ThreadLocalRandom.current().nextLong(), opener);
     }
 
     /** Returns the member that owns the log; empty if there is no log. */
-    static Optional<Member> owner(Path folder) throws IOException {
+    static Optional<Member> owner(Path directory) throws IOException {
         try {
-            return Optional.of(owned(folder).self);
+            return Optional.of(readBallotFile(directory).self);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
     }
 
     /** Returns the election state as of when the directory was opened. */
-    Ballot ballot() {
-        return ballot;
+    ElectionState electionState() {
+        return electionState;
     }
 
     /** Returns the log as of when the directory was opened. */
@@ -132,78 +132,78 @@ final class Store implements AutoCloseable {
 
     /** Writes and syncs. After a failure the directory must be reopened. */
     void write(Effects effects) throws IOException {
-        if (effects.ballot() != null) {
-            write(effects.ballot());
+        if (effects.electionState() != null) {
+            write(effects.electionState());
         }
         if (effects.snapshot() != null) {
-            write(folder, effects.snapshot());
-            LogFile former = log;
-            log = newLog(folder, effects.entries(), channels);
-            former.close();
+            write(directory, effects.snapshot());
+            LogFile previous = log;
+            log = newLog(directory, effects.entries(), opener);
+            previous.close();
         } else if (effects.entries() != null) {
             log.append(effects.entries());
         }
     }
 
     /** Returns whether a failure has left the content of the disk unknown. */
-    boolean isDoubtful() {
-        return log.isDoubtful();
+    boolean isSuspect() {
+        return log.isSuspect();
     }
 
-    private void write(Ballot next) throws IOException {
-        markIncomplete(folder, next);
-        DurableFile.replace(folder.resolve("ballot"), Frame.of(Encoding.bytes(to -> {
-            to.writeByte(VERSION);
-            Encoding.write(to, self);
-            to.writeLong(next.term());
-            Encoding.write(to, next.vote() == null ? Uuid.ZERO_UUID : next.vote());
-            to.writeLong(next.membership().term());
-            to.writeLong(next.membership().index());
+    private void write(ElectionState next) throws IOException {
+        markIncomplete(directory, next);
+        DurableFile.replace(directory.resolve("ballot"), Frame.of(Encoding.bytes(out -> {
+            out.writeByte(VERSION);
+            Encoding.write(out, self);
+            out.writeLong(next.term());
+            Encoding.write(out, next.votedFor() == null ? Uuid.ZERO_UUID : next.votedFor());
+            out.writeLong(next.membership().term());
+            out.writeLong(next.membership().index());
         })));
-        if (!next.isIncomplete() && Files.deleteIfExists(folder.resolve(INCOMPLETE))) {
-            DurableFile.syncFolder(folder);
+        if (!next.isIncomplete() && Files.deleteIfExists(directory.resolve(INCOMPLETE))) {
+            DurableFile.syncFolder(directory);
         }
     }
 
-    private static Owned owned(Path folder) throws IOException {
-        return read(folder.resolve("ballot"), from -> {
-            Member self = Encoding.member(from);
-            long term = from.getLong();
-            Uuid vote = Encoding.id(from);
+    private static BallotFile readBallotFile(Path directory) throws IOException {
+        return read(directory.resolve("ballot"), in -> {
+            Member self = Encoding.readMember(in);
+            long term = in.getLong();
+            Uuid vote = Encoding.readId(in);
             // Earlier releases neither write nor read this field.
-            Position membership = from.hasRemaining() ? new Position(from.getLong(), from.getLong()) : Position.NONE;
-            return new Owned(self, new Ballot(term, vote.equals(Uuid.ZERO_UUID) ? null : vote, Files.exists(folder.resolve(INCOMPLETE)), membership));
+            Position membership = in.hasRemaining() ? new Position(in.getLong(), in.getLong()) : Position.NONE;
+            return new BallotFile(self, new ElectionState(term, vote.equals(Uuid.ZERO_UUID) ? null : vote, Files.exists(directory.resolve(INCOMPLETE)), membership));
         });
     }
 
-    private static void write(Path folder, Snapshot next) throws IOException {
-        DurableFile.replace(folder.resolve("snapshot"), Frame.of(Encoding.bytes(to -> {
-            to.writeByte(VERSION);
-            to.writeLong(next.index());
-            to.writeLong(next.term());
-            next.members().write(to);
-            Encoding.write(to, next.bytes());
+    private static void write(Path directory, Snapshot next) throws IOException {
+        DurableFile.replace(directory.resolve("snapshot"), Frame.of(Encoding.bytes(out -> {
+            out.writeByte(VERSION);
+            out.writeLong(next.index());
+            out.writeLong(next.term());
+            next.members().write(out);
+            Encoding.write(out, next.bytes());
         })));
     }
 
-    private static Snapshot snapshot(Path folder) throws IOException {
-        return read(folder.resolve("snapshot"), from -> new Snapshot(from.getLong(), from.getLong(), Members.read(from), Encoding.bytes(from)));
+    private static Snapshot readSnapshot(Path directory) throws IOException {
+        return read(directory.resolve("snapshot"), in -> new Snapshot(in.getLong(), in.getLong(), Members.read(in), Encoding.bytes(in)));
     }
 
     /** Reads a file that is replaced atomically, and so is never torn. */
     private static <T> T read(Path file, Function<ByteBuffer, T> content) throws IOException {
         byte[] frame = Frame.next(ByteBuffer.wrap(Files.readAllBytes(file)));
         if (frame == null) {
-            throw new IOException(file + " is damaged; " + MEND);
+            throw new IOException(file + " is damaged; " + REPAIR_HINT);
         }
         try {
-            ByteBuffer from = ByteBuffer.wrap(frame);
-            if (from.get() != VERSION) {
+            ByteBuffer in = ByteBuffer.wrap(frame);
+            if (in.get() != VERSION) {
                 throw new IOException(file + " was written by a newer release; run that release");
             }
-            return content.apply(from);
-        } catch (BufferUnderflowException | IllegalArgumentException unreadable) {
-            throw new IOException(file + " has a format that this release cannot read; " + MEND, unreadable);
+            return content.apply(in);
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new IOException(file + " has a format that this release cannot read; " + REPAIR_HINT, e);
         }
     }
 

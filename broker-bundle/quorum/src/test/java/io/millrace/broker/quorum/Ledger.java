@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /** A state machine that stores lines. It ignores duplicates, and rejects lines that start with {@code !}. */
-final class Ledger implements Machine {
+final class Ledger implements StateMachine {
 
     private List<String> lines = new ArrayList<>();
     private long index;
-    private int restored;
+    private int restoreCount;
     private boolean leading;
 
     @Override
@@ -35,12 +35,12 @@ final class Ledger implements Machine {
     @Override
     public synchronized void restore(long upTo, byte[] snapshot) {
         index = upTo;
-        restored++;
+        restoreCount++;
         lines = new ArrayList<>(snapshot.length == 0 ? List.of() : Arrays.asList(new String(snapshot, StandardCharsets.UTF_8).split("\n")));
     }
 
     @Override
-    public synchronized void led(OptionalInt leaderNode, long term, boolean isLeading) {
+    public synchronized void onLeaderChange(OptionalInt leaderNode, long term, boolean isLeading) {
         leading = isLeading;
     }
 
@@ -48,11 +48,11 @@ final class Ledger implements Machine {
         return List.copyOf(lines);
     }
 
-    synchronized int restored() {
-        return restored;
+    synchronized int restoreCount() {
+        return restoreCount;
     }
 
-    synchronized boolean isLeading() {
+    synchronized boolean isLeader() {
         return leading;
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fuzz.Fuzzing;
 import io.millrace.broker.fuzz.Input;
-import io.millrace.broker.quorum.MessageCodec.Letter;
+import io.millrace.broker.quorum.MessageCodec.Packet;
 import io.millrace.testing.Suite;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,18 +29,18 @@ public class QuorumFuzzTest {
 
     private static final Member SELF = new Member(1, new Uuid(0, 1), "one:1", true);
     private static final int RECORDS = 12;
-    private static Path folder;
-    private static byte[] whole;
+    private static Path directory;
+    private static byte[] intact;
     private static int lastRecord;
 
     @Test
-    void knownLogsAndMessagesAreReadOrRefused() throws Exception {
+    void knownLogsAndMessagesAreReadOrRejected() throws Exception {
         Fuzzing.replay(QuorumFuzzTest.class, QuorumFuzzTest::fuzzerTestOneInput);
     }
 
     @Test
     @Tag(Suite.SEARCH)
-    void newLogsAndMessagesAreReadOrRefused() throws Exception {
+    void newLogsAndMessagesAreReadOrRejected() throws Exception {
         Random random = new Random(1);
         Fuzzing.search(QuorumFuzzTest.class, Stream.concat(messages().stream().map(QuorumFuzzTest::asInput), Stream.generate(() -> {
             byte[] input = new byte[2 + random.nextInt(30)];
@@ -51,30 +51,30 @@ public class QuorumFuzzTest {
     }
 
     private static List<Message> messages() {
-        Stretch stretch = new Stretch(4, 2, List.of(Entry.leadership(3), new Entry(3, Entry.Kind.DATA, new byte[3]), Entry.of(3, new Members(List.of(SELF)))));
-        return List.of(new Message.VoteRequest(1, Message.Election.TRIAL, 2, 3, Message.Candidate.SURE, 4), new Message.Vote(1, Message.Election.REAL, true, false),
-                new Message.Append(1, 2, stretch, 3, new Message.Receipt(4, 5, 6, Map.of(SELF.id(), 7L))), new Message.Missing(1, stretch), new Message.Demote(1),
-                new Message.Appended(1, 2, true, 3, 4, 5), new Message.Piece(1, 2, 3, 4, new Members(List.of(SELF)), 5, 0, new byte[5]), new Message.Received(1, 2, 3, 4),
-                new Message.TakeOver(1), new Message.Propose(new byte[20]), new Message.Admit(SELF), new Message.Remove(1));
+        EntryBatch batch = new EntryBatch(4, 2, List.of(Entry.noOp(3), new Entry(3, Entry.Kind.DATA, new byte[3]), Entry.of(3, new Members(List.of(SELF)))));
+        return List.of(new Message.VoteRequest(1, Message.Election.PRE_VOTE, 2, 3, Message.CandidateLog.TRUSTED, 4), new Message.VoteResponse(1, Message.Election.VOTE, true, false),
+                new Message.AppendEntriesRequest(1, 2, batch, 3, new Message.AckState(4, 5, 6, Map.of(SELF.id(), 7L))), new Message.MissingEntries(1, batch), new Message.DemoteVoter(1),
+                new Message.AppendEntriesResponse(1, 2, true, 3, 4, 5), new Message.InstallSnapshotRequest(1, 2, 3, 4, new Members(List.of(SELF)), 5, 0, new byte[5]), new Message.InstallSnapshotResponse(1, 2, 3, 4),
+                new Message.TimeoutNow(1), new Message.Propose(new byte[20]), new Message.AddMember(SELF), new Message.RemoveMember(1));
     }
 
     private static byte[] asInput(Message message) {
-        byte[] frame = MessageCodec.encode(new Letter(SELF.id(), SELF, message));
-        byte[] input = Arrays.copyOfRange(frame, Frame.HEADER - 1, frame.length);
+        byte[] frame = MessageCodec.encode(new Packet(SELF.id(), SELF, message));
+        byte[] input = Arrays.copyOfRange(frame, Frame.HEADER_SIZE - 1, frame.length);
         input[0] = 0;
         return input;
     }
 
     private static void prepare() throws IOException {
-        if (folder == null) {
-            folder = Fuzzing.folder().resolve("quorum");
-            try (Store store = Store.create(folder, SELF, new Snapshot(1, 1, new Members(List.of(SELF)), new byte[0]), FileChannel::open)) {
+        if (directory == null) {
+            directory = Fuzzing.folder().resolve("quorum");
+            try (Store store = Store.create(directory, SELF, new Snapshot(1, 1, new Members(List.of(SELF)), new byte[0]), FileChannel::open)) {
                 for (int record = 0; record < RECORDS; record++) {
-                    lastRecord = (int) Files.size(folder.resolve("log"));
-                    store.write(new Effects(null, null, new Stretch(1 + record, 1, List.of(entry(record))), List.of()));
+                    lastRecord = (int) Files.size(directory.resolve("log"));
+                    store.write(new Effects(null, null, new EntryBatch(1 + record, 1, List.of(entry(record))), List.of()));
                 }
             }
-            whole = Files.readAllBytes(folder.resolve("log"));
+            intact = Files.readAllBytes(directory.resolve("log"));
         }
     }
 
@@ -89,23 +89,23 @@ public class QuorumFuzzTest {
             message(input.rest());
             return;
         }
-        Path file = folder.resolve("log");
-        byte[] damaged = damage(whole.clone(), input);
+        Path file = directory.resolve("log");
+        byte[] damaged = damage(intact.clone(), input);
         Files.write(file, damaged);
         RaftLog log;
-        try (Store store = Store.open(folder, SELF, false, FileChannel::open)) {
+        try (Store store = Store.open(directory, SELF, false, FileChannel::open)) {
             log = store.log(new Rules());
-        } catch (IOException refused) {
-            assertThat(refused.getMessage()).contains(file.toString());
+        } catch (IOException e) {
+            assertThat(e.getMessage()).contains(file.toString());
             assertThat(Files.readAllBytes(file)).as("a rejected file is not modified").isEqualTo(damaged);
             return;
         }
         List<Byte> found = new ArrayList<>();
-        for (long index = 2; index <= log.last(); index++) {
+        for (long index = 2; index <= log.lastIndex(); index++) {
             found.add(log.entry(index).bytes()[0]);
             assertThat(log.entry(index).bytes()).isEqualTo(entry((int) index - 2).bytes());
         }
-        int common = Arrays.mismatch(damaged, whole);
+        int common = Arrays.mismatch(damaged, intact);
         if (common < 0 || common >= lastRecord) {
             assertThat(found.size()).as("only the last record is damaged").isGreaterThanOrEqualTo(RECORDS - 1);
         }
@@ -114,11 +114,11 @@ public class QuorumFuzzTest {
     /** Content with a valid checksum can still come from another release. */
     private static void message(byte[] content) {
         try {
-            Letter letter = MessageCodec.decode(Frame.of(content).array());
-            byte[] once = MessageCodec.encode(letter);
+            Packet packet = MessageCodec.decode(Frame.of(content).array());
+            byte[] once = MessageCodec.encode(packet);
             assertThat(MessageCodec.encode(MessageCodec.decode(once))).isEqualTo(once);
-        } catch (IllegalArgumentException told) {
-            assertThat(told).hasMessageNotContaining("null");
+        } catch (IllegalArgumentException e) {
+            assertThat(e).hasMessageNotContaining("null");
         }
     }
 

@@ -13,8 +13,8 @@ final class RaftInvariants {
     static final class Violation extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        Violation(String what, Object... values) {
-            super(String.format(what, values));
+        Violation(String format, Object... values) {
+            super(String.format(format, values));
         }
     }
 
@@ -34,21 +34,21 @@ final class RaftInvariants {
     private final Map<Raft, Long> checked = new HashMap<>();
 
     /** Checks a message as it is sent, because other members rely on it from then on. */
-    void sent(Member from, Member to, Message message) {
-        if (message instanceof Message.Vote vote && vote.isGranted() && vote.election() != Message.Election.TRIAL) {
-            oneVoteATerm(from.id(), vote.term(), to.id());
-        } else if (message instanceof Message.VoteRequest request && request.election() != Message.Election.TRIAL) {
-            oneVoteATerm(from.id(), request.term(), from.id());
+    void onSend(Member from, Member to, Message message) {
+        if (message instanceof Message.VoteResponse vote && vote.isGranted() && vote.election() != Message.Election.PRE_VOTE) {
+            checkOneVotePerTerm(from.id(), vote.term(), to.id());
+        } else if (message instanceof Message.VoteRequest request && request.election() != Message.Election.PRE_VOTE) {
+            checkOneVotePerTerm(from.id(), request.term(), from.id());
         }
     }
 
     /** Checks election safety and leader completeness after a member has processed events. */
-    void decided(SimulatedMember member) {
+    void afterStep(SimulatedMember member) {
         Raft raft = member.raft();
-        raft.leadership().ifPresent(_ -> {
+        raft.asLeader().ifPresent(_ -> {
             Uuid leader = leaders.putIfAbsent(raft.term(), member.self.id());
             if (leader == null) {
-                hasAllThatWasCommitted(member);
+                checkLeaderCompleteness(member);
             } else if (!leader.equals(member.self.id())) {
                 throw new Violation("term %d has two leaders, one is %s", raft.term(), member);
             }
@@ -56,8 +56,8 @@ final class RaftInvariants {
         checkCommitted(member);
     }
 
-    void noLeaseOutlivesItsTerm(SimulatedMember member, List<SimulatedMember> all) {
-        if (member.raft().leadership().isPresent()) {
+    void checkNoLeaseOutlivesItsTerm(SimulatedMember member, List<SimulatedMember> all) {
+        if (member.raft().asLeader().isPresent()) {
             for (SimulatedMember former : all) {
                 if (former.raft() != null && former.raft().term() < member.raft().term() && former.hasLease()) {
                     throw new Violation("%s still has a lease while %s leads", former, member);
@@ -66,14 +66,14 @@ final class RaftInvariants {
         }
     }
 
-    private void oneVoteATerm(Uuid voter, long term, Uuid candidate) {
+    private void checkOneVotePerTerm(Uuid voter, long term, Uuid candidate) {
         Uuid before = votes.putIfAbsent(new Voted(voter, term), candidate);
         if (before != null && !before.equals(candidate)) {
             throw new Violation("%s voted twice in term %d", voter, term);
         }
     }
 
-    private void hasAllThatWasCommitted(SimulatedMember leader) {
+    private void checkLeaderCompleteness(SimulatedMember leader) {
         RaftLog log = leader.raft().log();
         for (long index = committed(); index > log.snapshot().index(); index--) {
             Committed committed = history.get((int) index);
@@ -87,11 +87,11 @@ final class RaftInvariants {
     void checkCommitted(SimulatedMember member) {
         Raft raft = member.raft();
         RaftLog log = raft.log();
-        if (log.last() < raft.committed()) {
+        if (log.lastIndex() < raft.commitIndex()) {
             throw new Violation("the log of %s ends before its commit index", member);
         }
         long from = Math.max(checked.getOrDefault(raft, 0L), log.snapshot().index());
-        for (long index = from + 1; index <= raft.committed(); index++) {
+        for (long index = from + 1; index <= raft.commitIndex(); index++) {
             Entry entry = log.entry(index);
             if (index == history.size()) {
                 history.add(new Committed(entry, raft.term()));
@@ -103,11 +103,11 @@ final class RaftInvariants {
                 throw new Violation("entry %d of %s is not the one that was committed", index, member);
             }
         }
-        checked.put(raft, raft.committed());
+        checked.put(raft, raft.commitIndex());
     }
 
     /** Checks state machine safety after a member has applied an entry or a snapshot. */
-    void applied(SimulatedMember member, long index, long state) {
+    void onApplied(SimulatedMember member, long index, long state) {
         Long before = states.putIfAbsent(index, state);
         if (before != null && before != state) {
             throw new Violation("the state of %s after entry %d differs from that of other members", member, index);

@@ -14,19 +14,19 @@ import org.apache.kafka.common.Uuid;
 final class RaftSimulation {
 
     /** Small, so that snapshots with several chunks are frequent. */
-    private static final int PIECE = 100;
+    private static final int CHUNK_SIZE = 100;
     /** With slow disks each chunk takes as long as a write, so followers catch up only if chunks are large. */
-    private static final int SLOW_DISKS_PIECE = 10_000;
-    private static final long TROUBLE_MS = 10_000;
+    private static final int SLOW_DISK_CHUNK_SIZE = 10_000;
+    private static final long FAULT_PHASE_MS = 10_000;
     private static final long RECOVERY_MS = 20_000;
     /**
      * Far more than a healthy cluster queues. If each response triggers a new request and the network duplicates some,
      * the simulation would otherwise run out of memory.
      */
-    private static final int MOST_WAITING = 50_000;
+    private static final int MAX_QUEUED_EVENTS = 50_000;
     private static final long STATE = 7;
 
-    private record Event(long time, long number, Runnable what) {
+    private record Event(long time, long number, Runnable action) {
     }
 
     final Settings settings;
@@ -36,7 +36,7 @@ final class RaftSimulation {
     final RaftInvariants invariants = new RaftInvariants();
     final List<SimulatedMember> members = new ArrayList<>();
     final DiskDamage damage = new DiskDamage(this);
-    private final PriorityQueue<Event> agenda = new PriorityQueue<>((one, other) -> one.time != other.time ? Long.compare(one.time, other.time)
+    private final PriorityQueue<Event> queue = new PriorityQueue<>((one, other) -> one.time != other.time ? Long.compare(one.time, other.time)
             : Long.compare(one.number, other.number));
     private final List<String> trace;
     private final RaftFaults faults;
@@ -53,11 +53,11 @@ final class RaftSimulation {
         this.trace = trace;
         int nodes = 1 + random.nextInt(5);
         this.slowestWrite = random.nextInt(10) == 0 ? 300 + random.nextInt(700) : 0;
-        this.settings = new Settings(100, 300, 600, slowestWrite > 0 ? SLOW_DISKS_PIECE : PIECE, 400, 200);
-        Member founder = member(0);
-        Snapshot beginning = new Snapshot(1, 1, new Members(List.of(founder)), new Answers(0).before(SimulatedMember.snapshot(STATE)));
-        invariants.applied(null, 1, STATE);
-        members.add(new SimulatedMember(founder, this, SimulatedDisk.founded(beginning)));
+        this.settings = new Settings(100, 300, 600, slowestWrite > 0 ? SLOW_DISK_CHUNK_SIZE : CHUNK_SIZE, 400, 200);
+        Member firstVoter = member(0);
+        Snapshot initial = new Snapshot(1, 1, new Members(List.of(firstVoter)), new ProposalResults(0).prependTo(SimulatedMember.snapshot(STATE)));
+        invariants.onApplied(null, 1, STATE);
+        members.add(new SimulatedMember(firstVoter, this, SimulatedDisk.bootstrapped(initial)));
         for (int node = 1; node < nodes; node++) {
             members.add(new SimulatedMember(member(node), this, new SimulatedDisk()));
         }
@@ -65,12 +65,12 @@ final class RaftSimulation {
     }
 
     /** @param trace receives one line per event; null to disable tracing */
-    static Optional<RuntimeException> play(long seed, RaftDefect defect, List<String> trace) {
+    static Optional<RuntimeException> simulate(long seed, RaftDefect defect, List<String> trace) {
         try {
             new RaftSimulation(seed, defect, trace).run();
             return Optional.empty();
-        } catch (Violation | IllegalStateException | IndexOutOfBoundsException found) {
-            return Optional.of(found);
+        } catch (Violation | IllegalStateException | IndexOutOfBoundsException e) {
+            return Optional.of(e);
         }
     }
 
@@ -78,32 +78,32 @@ final class RaftSimulation {
         members.forEach(SimulatedMember::start);
         faults.start();
         damage.start();
-        in(50, this::propose);
-        while (now < TROUBLE_MS) {
+        schedule(50, this::propose);
+        while (now < FAULT_PHASE_MS) {
             next();
         }
         trace(null, "no more faults");
-        damage.end();
-        faults.end();
-        until(faults::isAsWished, "the desired configuration is reached");
+        damage.stop();
+        faults.stop();
+        runUntil(faults::hasDesiredMembers, "the desired configuration is reached");
         members.forEach(member -> member.propose(++proposals));
-        until(() -> members.stream().allMatch(SimulatedMember::isIdle), "all proposals are applied");
-        until(() -> members.stream().allMatch(member -> member.applied() == invariants.committed()), "all members have applied all committed entries");
-        until(() -> members.stream().noneMatch(member -> member.raft().isIncomplete()), "no member is incomplete");
+        runUntil(() -> members.stream().allMatch(SimulatedMember::isIdle), "all proposals are applied");
+        runUntil(() -> members.stream().allMatch(member -> member.applied() == invariants.committed()), "all members have applied all committed entries");
+        runUntil(() -> members.stream().noneMatch(member -> member.raft().isIncomplete()), "no member is incomplete");
     }
 
     private void propose() {
         members.get(random.nextInt(members.size())).propose(++proposals);
-        if (now < TROUBLE_MS) {
-            in(random.nextInt(200), this::propose);
+        if (now < FAULT_PHASE_MS) {
+            schedule(random.nextInt(200), this::propose);
         }
     }
 
-    private void until(BooleanSupplier reached, String what) {
+    private void runUntil(BooleanSupplier reached, String what) {
         long limit = slowestWrite > 0 ? 10 * RECOVERY_MS : RECOVERY_MS;
-        long end = now + limit;
+        long deadline = now + limit;
         while (!reached.getAsBoolean()) {
-            if (now > end) {
+            if (now > deadline) {
                 throw new Violation("timed out after %d ms without faults, waiting until %s: %s", limit, what, members);
             }
             next();
@@ -111,9 +111,9 @@ final class RaftSimulation {
     }
 
     private void next() {
-        Event event = agenda.remove();
+        Event event = queue.remove();
         now = event.time;
-        event.what.run();
+        event.action.run();
     }
 
     long now() {
@@ -121,15 +121,15 @@ final class RaftSimulation {
     }
 
     /** Returns the duration of a write. */
-    long writing() {
+    long writeDuration() {
         return slowestWrite > 0 ? slowestWrite / 4 + random.nextInt(slowestWrite) : random.nextInt(8) == 0 ? random.nextInt(100) : 1;
     }
 
-    void in(long millis, Runnable what) {
-        if (agenda.size() > MOST_WAITING) {
+    void schedule(long millis, Runnable what) {
+        if (queue.size() > MAX_QUEUED_EVENTS) {
             throw new Violation("the number of messages grows without bound: %s", members);
         }
-        agenda.add(new Event(now + millis, events++, what));
+        queue.add(new Event(now + millis, events++, what));
     }
 
     Member member(int node) {
@@ -138,12 +138,12 @@ final class RaftSimulation {
 
     void send(SimulatedMember from, Envelope envelope) {
         Member to = envelope.to();
-        invariants.sent(from.self, to, envelope.message());
+        invariants.onSend(from.self, to, envelope.message());
         for (int copies = faults.copies(from.self.node(), to.node()); copies > 0; copies--) {
-            in(faults.delay(), () -> {
+            schedule(faults.delay(), () -> {
                 SimulatedMember receiver = members.get(to.node());
                 if (receiver.self.id().equals(to.id())) {
-                    damage.arrives(receiver, envelope.message());
+                    damage.beforeDelivery(receiver, envelope.message());
                     receiver.receive(from.self, envelope.message());
                 }
             });

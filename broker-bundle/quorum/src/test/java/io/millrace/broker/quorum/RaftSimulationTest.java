@@ -26,17 +26,17 @@ class RaftSimulationTest {
     private final long first = Seed.get();
 
     @Test
-    void membersAgreeWhateverGoesWrongAndGoOnAfterwards() {
-        LongStream.range(first, first + SEEDS).parallel().filter(seed -> RaftSimulation.play(seed, RaftDefect.NONE, null).isPresent()).findFirst().ifPresent(seed -> {
+    void safetyHoldsUnderFaultsAndTheClusterRecovers() {
+        LongStream.range(first, first + SEEDS).parallel().filter(seed -> RaftSimulation.simulate(seed, RaftDefect.NONE, null).isPresent()).findFirst().ifPresent(seed -> {
             List<String> events = new ArrayList<>();
-            Optional<RuntimeException> violation = RaftSimulation.play(seed, RaftDefect.NONE, events);
+            Optional<RuntimeException> violation = RaftSimulation.simulate(seed, RaftDefect.NONE, events);
             assertThat(violation).as("seed %d, after %s", seed, String.join("\n", events.subList(Math.max(0, events.size() - LAST_EVENTS), events.size()))).isEmpty();
         });
     }
 
     @Test
-    void aMemberThatWaitsForItsDiskIsNotSentTheSnapshotAgainAndAgain() {
-        assertThat(RaftSimulation.play(3076478723833L, RaftDefect.NONE, null)).isEmpty();
+    void installSnapshotDoesNotRestartWhileAMemberWaitsForItsDisk() {
+        assertThat(RaftSimulation.simulate(3076478723833L, RaftDefect.NONE, null)).isEmpty();
     }
 
     /**
@@ -48,17 +48,17 @@ class RaftSimulationTest {
     @Tag(Suite.SEARCH)
     void everyDefectIsFound(RaftDefect defect) {
         int within = RaftDefect.RARE.contains(defect) ? 10_000 : 1_000;
-        assertThat(LongStream.range(0, within).parallel().anyMatch(seed -> RaftSimulation.play(seed, defect, null).isPresent())).isTrue();
+        assertThat(LongStream.range(0, within).parallel().anyMatch(seed -> RaftSimulation.simulate(seed, defect, null).isPresent())).isTrue();
     }
 
     @Test
-    void aSeedAlwaysMakesTheSameStory() {
+    void aSeedAlwaysProducesTheSameTrace() {
         List<String> once = new ArrayList<>();
         List<String> again = new ArrayList<>();
         // Use several seeds, because a single-member cluster produces few events.
         for (long seed = first; seed < first + 20; seed++) {
-            RaftSimulation.play(seed, RaftDefect.NONE, once);
-            RaftSimulation.play(seed, RaftDefect.NONE, again);
+            RaftSimulation.simulate(seed, RaftDefect.NONE, once);
+            RaftSimulation.simulate(seed, RaftDefect.NONE, again);
         }
         assertThat(once).hasSizeGreaterThan(LAST_EVENTS).isEqualTo(again);
     }

@@ -9,24 +9,24 @@ import org.apache.kafka.common.Uuid;
 /** The state that survives a member's restart. */
 final class SimulatedDisk {
 
-    private Ballot ballot = Ballot.NONE;
-    private Ballot former = Ballot.NONE;
+    private ElectionState electionState = ElectionState.NONE;
+    private ElectionState previousElectionState = ElectionState.NONE;
     private Snapshot snapshot = Snapshot.NONE;
-    private Stretch log = Stretch.NONE;
+    private EntryBatch log = EntryBatch.NONE;
     /** Written only occasionally. */
     Map<Uuid, Long> acknowledged = Map.of();
 
-    static SimulatedDisk founded(Snapshot snapshot) {
+    static SimulatedDisk bootstrapped(Snapshot snapshot) {
         SimulatedDisk disk = new SimulatedDisk();
-        disk.ballot = new Ballot(snapshot.term(), null);
-        disk.former = disk.ballot;
+        disk.electionState = new ElectionState(snapshot.term(), null);
+        disk.previousElectionState = disk.electionState;
         disk.snapshot = snapshot;
-        disk.log = new Stretch(snapshot.index(), snapshot.term(), List.of());
+        disk.log = new EntryBatch(snapshot.index(), snapshot.term(), List.of());
         return disk;
     }
 
-    Ballot ballot() {
-        return ballot;
+    ElectionState electionState() {
+        return electionState;
     }
 
     RaftLog log(Rules rules) {
@@ -43,14 +43,14 @@ final class SimulatedDisk {
         int steps = random.nextInt(4 + entries);
         write(effects, steps);
         if (isTailLeft && effects.snapshot() == null && steps > 2 && steps - 3 < entries) {
-            loseEnd(0, true);
+            loseTail(0, true);
         }
     }
 
     private void write(Effects effects, int steps) {
-        if (steps > 0 && effects.ballot() != null) {
-            former = ballot;
-            ballot = effects.ballot();
+        if (steps > 0 && effects.electionState() != null) {
+            previousElectionState = electionState;
+            electionState = effects.electionState();
         }
         if (steps > 1 && effects.snapshot() != null) {
             snapshot = effects.snapshot();
@@ -58,9 +58,9 @@ final class SimulatedDisk {
                 log = effects.entries();
             }
         } else if (steps > 2 && effects.entries() != null) {
-            List<Entry> all = new ArrayList<>(log.entries().subList(0, (int) (effects.entries().previous() - log.previous())));
+            List<Entry> all = new ArrayList<>(log.entries().subList(0, (int) (effects.entries().prevLogIndex() - log.prevLogIndex())));
             all.addAll(effects.entries().entries().subList(0, Math.min(steps - 3, effects.entries().entries().size())));
-            log = new Stretch(log.previous(), log.previousTerm(), all);
+            log = new EntryBatch(log.prevLogIndex(), log.prevLogTerm(), all);
         }
     }
 
@@ -71,8 +71,8 @@ final class SimulatedDisk {
     }
 
     void restore(SimulatedDisk copy) {
-        ballot = copy.ballot;
-        former = copy.former;
+        electionState = copy.electionState;
+        previousElectionState = copy.previousElectionState;
         snapshot = copy.snapshot;
         log = copy.log;
         acknowledged = copy.acknowledged;
@@ -83,13 +83,13 @@ final class SimulatedDisk {
      *
      * @param isDetectable whether a damaged record remains, as after a flipped bit
      */
-    void loseEnd(int entries, boolean isNoticed) {
-        log = new Stretch(log.previous(), log.previousTerm(), log.entries().subList(0, Math.max(0, log.entries().size() - entries)));
-        ballot = ballot.incomplete(ballot.isIncomplete() || isNoticed);
+    void loseTail(int entries, boolean isDetectable) {
+        log = new EntryBatch(log.prevLogIndex(), log.prevLogTerm(), log.entries().subList(0, Math.max(0, log.entries().size() - entries)));
+        electionState = electionState.withIncomplete(electionState.isIncomplete() || isDetectable);
     }
 
     /** Simulates a file rename whose directory was not synced. */
     void forgetVote() {
-        ballot = former;
+        electionState = previousElectionState;
     }
 }

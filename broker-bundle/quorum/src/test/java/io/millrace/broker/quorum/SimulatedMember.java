@@ -13,18 +13,18 @@ import java.util.concurrent.CompletableFuture;
 final class SimulatedMember {
 
     /** Small, so that some results are evicted. */
-    private static final int ANSWERS = 20;
+    private static final int MAX_RESULTS = 20;
 
     final Member self;
     private final RaftSimulation cluster;
     final SimulatedDisk disk;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
     private Proposals proposals;
-    private final Answers answers = new Answers(ANSWERS);
+    private final ProposalResults results = new ProposalResults(MAX_RESULTS);
     private Raft raft;
-    private Backing backing;
+    private LastContact lastContact;
     private Effects writing;
-    private Presence presence;
+    private FsyncHeartbeats fsyncHeartbeats;
     private long applied;
     private long state;
     private long pausedUntil;
@@ -44,21 +44,21 @@ final class SimulatedMember {
         }
         applied = 0;
         proposals = new Proposals(cluster.random.nextLong());
-        begin();
+        startRaft();
     }
 
-    private void begin() {
+    private void startRaft() {
         starts++;
-        backing = new Backing(self.id(), cluster.settings, cluster.rules);
+        lastContact = new LastContact(self.id(), cluster.settings, cluster.rules);
         RaftLog log = disk.log(cluster.rules);
         if (log.snapshot().index() > applied) {
             applied = log.snapshot().index();
             state = state(log.snapshot());
         }
-        raft = new Raft(self, cluster.settings, cluster.rules, cluster.random, disk.ballot(), log, applied, disk.acknowledged, cluster.now());
+        raft = new Raft(self, cluster.settings, cluster.rules, cluster.random, disk.electionState(), log, applied, disk.acknowledged, cluster.now());
         wakeAt = Long.MAX_VALUE;
-        cluster.trace(this, "starts with term %d, log %d to %d", raft.term(), log.snapshot().index(), log.last());
-        in(0, this::step);
+        cluster.trace(this, "starts with term %d, log %d to %d", raft.term(), log.snapshot().index(), log.lastIndex());
+        schedule(0, this::step);
     }
 
     /** Makes the next write fail. The process then restarts Raft from what was written before. */
@@ -72,9 +72,9 @@ final class SimulatedMember {
         }
         cluster.trace(this, isPowerLost ? "loses power" : "is killed");
         if (writing != null) {
-            disk.tear(writing, cluster.random, isPowerLost && cluster.damage.isPlanned());
+            disk.tear(writing, cluster.random, isPowerLost && cluster.damage.isEnabled());
         }
-        cluster.damage.restarts(this);
+        cluster.damage.onRestart(this);
         if (isPowerLost && cluster.defect == RaftDefect.VOTE_NOT_STORED) {
             disk.forgetVote();
         }
@@ -86,7 +86,7 @@ final class SimulatedMember {
 
     void pause(long millis) {
         pausedUntil = cluster.now() + millis;
-        in(millis, this::step);
+        schedule(millis, this::step);
     }
 
     /** Returns null while the process is down. */
@@ -103,56 +103,56 @@ final class SimulatedMember {
     }
 
     boolean hasLease() {
-        return raft != null && backing.confirms(new View(OptionalInt.empty(), raft.term(), raft.leadership().isPresent(), raft.log().members().all(), List.of()), cluster.now());
+        return raft != null && lastContact.hasLease(new View(OptionalInt.empty(), raft.term(), raft.asLeader().isPresent(), raft.log().members().all(), List.of()), cluster.now());
     }
 
     boolean isIdle() {
         return proposals.isEmpty();
     }
 
-    void propose(long tag) {
+    void propose(long id) {
         if (raft != null) {
-            proposals.add(ByteBuffer.allocate(Long.BYTES + cluster.random.nextInt(30)).putLong(tag).array(), new CompletableFuture<>());
-            enter(() -> { });
+            proposals.add(ByteBuffer.allocate(Long.BYTES + cluster.random.nextInt(30)).putLong(id).array(), new CompletableFuture<>());
+            enqueue(() -> { });
         }
     }
 
     /** Forwards a request to the leader, if one is known, as a real member does. */
-    void ask(Message.Wish wish) {
-        enter(() -> raft.leader().ifPresent(leader -> ask(leader, wish)));
+    void sendToLeader(Message.LeaderRequest request) {
+        enqueue(() -> raft.leader().ifPresent(leader -> sendToLeader(leader, request)));
     }
 
-    private boolean ask(Member leader, Message.Wish wish) {
+    private boolean sendToLeader(Member leader, Message.LeaderRequest request) {
         if (leader.equals(self)) {
-            return raft.grant(wish, cluster.now());
+            return raft.handleLeaderRequest(request, cluster.now());
         }
-        cluster.send(this, new Envelope(leader, wish));
+        cluster.send(this, new Envelope(leader, request));
         return true;
     }
 
     void receive(Member from, Message message) {
         if (raft != null) {
-            backing.heard(from, message, cluster.now());
+            lastContact.onReceive(from, message, cluster.now());
         }
-        if (writing != null && cluster.now() >= pausedUntil && cluster.defect != RaftDefect.SILENT_WRITES) {
-            presence.answer(from, message, cluster.now()).ifPresent(answer -> cluster.send(this, new Envelope(from, answer)));
+        if (writing != null && cluster.now() >= pausedUntil && cluster.defect != RaftDefect.NO_FSYNC_HEARTBEATS) {
+            fsyncHeartbeats.respond(from, message, cluster.now()).ifPresent(response -> cluster.send(this, new Envelope(from, response)));
         }
-        enter(() -> {
+        enqueue(() -> {
             cluster.trace(this, "receives from %d: %s", from.node(), message);
-            raft.received(from, message, cluster.now());
+            raft.receive(from, message, cluster.now());
         });
     }
 
-    private void enter(Runnable event) {
+    private void enqueue(Runnable event) {
         if (raft != null) {
             inbox.add(event);
             step();
         }
     }
 
-    private void in(long millis, Runnable event) {
+    private void schedule(long millis, Runnable event) {
         int process = starts;
-        cluster.in(millis, () -> {
+        cluster.schedule(millis, () -> {
             if (process == starts && raft != null) {
                 event.run();
             }
@@ -167,64 +167,64 @@ final class SimulatedMember {
             inbox.remove().run();
         }
         raft.tick(cluster.now());
-        raft.leader().ifPresent(leader -> proposals.ask(proposal -> ask(leader, proposal), raft.term(), leader.equals(self), cluster.now()));
+        raft.leader().ifPresent(leader -> proposals.sendDue(proposal -> sendToLeader(leader, proposal), raft.term(), leader.equals(self), cluster.now()));
         Effects effects = raft.effects(cluster.now());
-        effects.messages().forEach(envelope -> backing.sending(envelope.message()));
-        cluster.invariants.decided(this);
-        cluster.invariants.noLeaseOutlivesItsTerm(this, cluster.members);
-        if (effects.isToBeWritten() && isDiskBroken) {
+        effects.messages().forEach(envelope -> lastContact.beforeSend(envelope.message()));
+        cluster.invariants.afterStep(this);
+        cluster.invariants.checkNoLeaseOutlivesItsTerm(this, cluster.members);
+        if (effects.needsWrite() && isDiskBroken) {
             cluster.trace(this, "cannot write");
             isDiskBroken = false;
             disk.tear(effects, cluster.random, false);
-            cluster.damage.restarts(this);
-            begin();
-            proposals.lookAgain(answers, cluster.now());
-        } else if (effects.isToBeWritten()) {
+            cluster.damage.onRestart(this);
+            startRaft();
+            proposals.recheck(results, cluster.now());
+        } else if (effects.needsWrite()) {
             writing = effects;
-            presence = raft.presence();
-            Presence there = presence;
-            sayLater(there);
-            if (cluster.defect == RaftDefect.SENT_BEFORE_STORED) {
+            fsyncHeartbeats = raft.fsyncHeartbeats();
+            FsyncHeartbeats current = fsyncHeartbeats;
+            scheduleHeartbeats(current);
+            if (cluster.defect == RaftDefect.SENT_BEFORE_FSYNC) {
                 effects.messages().forEach(envelope -> cluster.send(this, envelope));
             }
-            in(cluster.writing(), () -> {
+            schedule(cluster.writeDuration(), () -> {
                 writing = null;
                 disk.write(effects);
-                cluster.damage.wrote(this);
-                raft.stored(there, cluster.now());
-                done(effects);
+                cluster.damage.afterWrite(this);
+                raft.onPersisted(current, cluster.now());
+                finishStep(effects);
             });
         } else {
-            done(effects);
+            finishStep(effects);
         }
     }
 
-    private void sayLater(Presence there) {
-        if (!there.signs().isEmpty() && cluster.defect != RaftDefect.SILENT_WRITES) {
-            in(cluster.settings.heartbeat(), () -> {
-                if (writing != null && presence == there) {
+    private void scheduleHeartbeats(FsyncHeartbeats current) {
+        if (!current.heartbeats().isEmpty() && cluster.defect != RaftDefect.NO_FSYNC_HEARTBEATS) {
+            schedule(cluster.settings.heartbeatInterval(), () -> {
+                if (writing != null && fsyncHeartbeats == current) {
                     if (cluster.now() >= pausedUntil) {
-                        there.signs().forEach(sign -> cluster.send(this, new Envelope(sign.to(), Presence.stamped(sign.message(), cluster.now()))));
+                        current.heartbeats().forEach(heartbeat -> cluster.send(this, new Envelope(heartbeat.to(), FsyncHeartbeats.stamp(heartbeat.message(), cluster.now()))));
                     }
-                    sayLater(there);
+                    scheduleHeartbeats(current);
                 }
             });
         }
     }
 
-    private void done(Effects effects) {
-        if (!effects.isToBeWritten() || cluster.defect != RaftDefect.SENT_BEFORE_STORED) {
+    private void finishStep(Effects effects) {
+        if (!effects.needsWrite() || cluster.defect != RaftDefect.SENT_BEFORE_FSYNC) {
             effects.messages().forEach(envelope -> cluster.send(this, envelope));
         }
         apply();
         if (cluster.random.nextInt(20) == 0) {
             disk.acknowledged = Map.copyOf(raft.acknowledged());
         }
-        if (effects.isToBeWritten() || !effects.messages().isEmpty()) {
+        if (effects.needsWrite() || !effects.messages().isEmpty()) {
             step();
         } else if (raft.deadline() < wakeAt || wakeAt <= cluster.now()) {
             wakeAt = raft.deadline();
-            in(Math.max(0, wakeAt - cluster.now()), this::step);
+            schedule(Math.max(0, wakeAt - cluster.now()), this::step);
         }
     }
 
@@ -234,24 +234,24 @@ final class SimulatedMember {
         if (log.snapshot().index() > applied) {
             applied = log.snapshot().index();
             state = state(log.snapshot());
-            proposals.lookAgain(answers, cluster.now());
-            cluster.invariants.applied(this, applied, state);
+            proposals.recheck(results, cluster.now());
+            cluster.invariants.onApplied(this, applied, state);
         }
-        while (applied < raft.committed()) {
+        while (applied < raft.commitIndex()) {
             Entry entry = log.entry(++applied);
             if (entry.kind() == Entry.Kind.DATA) {
-                Tag tag = Tag.of(entry.bytes());
-                if (answers.find(tag) == null) {
-                    state = state * 31 + ByteBuffer.wrap(Tag.content(entry.bytes())).getLong();
+                ProposalId id = ProposalId.of(entry.bytes());
+                if (results.find(id) == null) {
+                    state = state * 31 + ByteBuffer.wrap(ProposalId.command(entry.bytes())).getLong();
                 }
-                answers.add(tag, true);
-                proposals.applied(tag, true);
+                results.add(id, true);
+                proposals.onApplied(id, true);
             }
-            cluster.invariants.applied(this, applied, state);
+            cluster.invariants.onApplied(this, applied, state);
         }
-        if (log.isLong(applied, cluster.settings)) {
+        if (log.shouldSnapshot(applied, cluster.settings)) {
             cluster.trace(this, "takes a snapshot at %d", applied);
-            raft.compact(applied, answers.before(snapshot(state)), cluster.now());
+            raft.compact(applied, results.prependTo(snapshot(state)), cluster.now());
         }
     }
 
@@ -261,13 +261,13 @@ final class SimulatedMember {
     }
 
     private long state(Snapshot snapshot) {
-        return ByteBuffer.wrap(answers.restore(snapshot.bytes())).getLong();
+        return ByteBuffer.wrap(results.restore(snapshot.bytes())).getLong();
     }
 
     @Override
     public String toString() {
-        return "node " + self.node() + (raft == null ? " (down)" : (raft.isIncomplete() ? " (incomplete," : " (") + "term " + raft.term() + ", applied " + applied + " of " + raft.log().last()
+        return "node " + self.node() + (raft == null ? " (down)" : (raft.isIncomplete() ? " (incomplete," : " (") + "term " + raft.term() + ", applied " + applied + " of " + raft.log().lastIndex()
                 + ", leader " + raft.leader().map(Member::node).orElse(-1) + ", members " + raft.log().members().all().stream()
-                        .map(member -> member.node() + (member.votes() ? "" : "?")).toList() + ")");
+                        .map(member -> member.node() + (member.isVoter() ? "" : "?")).toList() + ")");
     }
 }

@@ -13,15 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A disk with limited free space, shared by all files. A write that does not fit is partial. */
-final class SmallDisk implements Channels {
+final class SmallDisk implements FileOpener {
 
-    final AtomicLong left;
+    final AtomicLong freeBytes;
     volatile boolean isSyncBroken;
     /** An fsync blocks until this completes. */
     volatile CompletableFuture<Void> sync = CompletableFuture.completedFuture(null);
 
-    SmallDisk(long left) {
-        this.left = new AtomicLong(left);
+    SmallDisk(long freeBytes) {
+        this.freeBytes = new AtomicLong(freeBytes);
     }
 
     @Override
@@ -38,11 +38,11 @@ final class SmallDisk implements Channels {
 
         @Override
         public int write(ByteBuffer from) throws IOException {
-            if (left.get() == 0) {
+            if (freeBytes.get() == 0) {
                 throw new IOException("No space left on device");
             }
-            int size = (int) Math.min(left.get(), from.remaining());
-            left.addAndGet(-size);
+            int size = (int) Math.min(freeBytes.get(), from.remaining());
+            freeBytes.addAndGet(-size);
             file.write(from.slice(from.position(), size));
             from.position(from.position() + size);
             return size;

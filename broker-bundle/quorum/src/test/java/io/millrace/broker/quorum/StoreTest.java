@@ -20,18 +20,18 @@ class StoreTest {
 
     private static final Member SELF = new Member(1, new Uuid(0, 1), "one:1", true);
     private static final Member OTHER = new Member(2, new Uuid(0, 2), "two:1", true);
-    private static final Snapshot BEGINNING = new Snapshot(1, 1, new Members(List.of(SELF)), new byte[] {7});
+    private static final Snapshot INITIAL = new Snapshot(1, 1, new Members(List.of(SELF)), new byte[] {7});
 
     @TempDir
-    Path folder;
+    Path directory;
     private Path file;
     private int lastRecord;
 
     /** Writes entries 2 to 6, one per record. */
     @BeforeEach
     void write() throws IOException {
-        file = folder.resolve("log");
-        try (Store store = Store.create(folder, SELF, BEGINNING, FileChannel::open)) {
+        file = directory.resolve("log");
+        try (Store store = Store.create(directory, SELF, INITIAL, FileChannel::open)) {
             for (long index = 2; index <= 6; index++) {
                 lastRecord = (int) Files.size(file);
                 store.write(entries(index - 1, 1, 1));
@@ -40,12 +40,12 @@ class StoreTest {
     }
 
     @Test
-    void aLastRecordThatIsTornAnywhereIsCutOffAndOthersFollow() throws IOException {
-        byte[] whole = Files.readAllBytes(file);
-        for (int end = lastRecord; end < whole.length; end++) {
-            Files.write(file, Arrays.copyOf(whole, end));
+    void aTornLastRecordIsTruncatedAndAppendsContinue() throws IOException {
+        byte[] intact = Files.readAllBytes(file);
+        for (int end = lastRecord; end < intact.length; end++) {
+            Files.write(file, Arrays.copyOf(intact, end));
             try (Store store = open()) {
-                assertThat(store.log(new Rules()).last()).as("%d bytes truncated to %d", whole.length, end).isEqualTo(5);
+                assertThat(store.log(new Rules()).lastIndex()).as("%d bytes truncated to %d", intact.length, end).isEqualTo(5);
                 store.write(entries(5, 1, 2));
             }
             assertThat(terms()).containsExactly(1, 1, 1, 1, 1, 2);
@@ -53,22 +53,22 @@ class StoreTest {
     }
 
     @Test
-    void whatIsBehindTheLastRecordIsCutOff() throws IOException {
-        byte[] whole = Files.readAllBytes(file);
+    void garbageAfterTheLastRecordIsTruncated() throws IOException {
+        byte[] intact = Files.readAllBytes(file);
         for (int value : new int[] {0, 1, 0x7f, 0xff}) {
-            byte[] longer = Arrays.copyOf(whole, whole.length + 5_000);
-            Arrays.fill(longer, whole.length, longer.length, (byte) value);
+            byte[] longer = Arrays.copyOf(intact, intact.length + 5_000);
+            Arrays.fill(longer, intact.length, longer.length, (byte) value);
             Files.write(file, longer);
             assertThat(terms()).containsExactly(1, 1, 1, 1, 1, 1);
-            assertThat(Files.readAllBytes(file)).isEqualTo(whole);
+            assertThat(Files.readAllBytes(file)).isEqualTo(intact);
         }
     }
 
     @Test
-    void damageBeforeWholeRecordsIsAnErrorThatNamesTheMendAndNothingIsTouched() throws IOException {
-        byte[] whole = Files.readAllBytes(file);
+    void damageBeforeIntactRecordsFailsWithTheFixAndLeavesTheFileUnchanged() throws IOException {
+        byte[] intact = Files.readAllBytes(file);
         for (int at = 0; at < lastRecord; at++) {
-            byte[] damaged = whole.clone();
+            byte[] damaged = intact.clone();
             damaged[at] ^= (byte) (1 << at % 8);
             Files.write(file, damaged);
             assertThatThrownBy(this::open).as("a bit of byte %d", at).isInstanceOf(IOException.class).hasMessageContainingAll(file.toString(), "--join");
@@ -77,39 +77,39 @@ class StoreTest {
     }
 
     @Test
-    void aLastRecordThatIsCompleteButWrongIsKeptAside() throws IOException {
+    void aLastRecordWithAWrongCrcIsSavedInACopy() throws IOException {
         byte[] damaged = Files.readAllBytes(file);
         damaged[damaged.length - 1] ^= 1;
         Files.write(file, damaged);
         assertThat(terms()).hasSize(5);
-        assertThat(folder.resolve("log.damaged")).hasBinaryContent(damaged);
+        assertThat(directory.resolve("log.damaged")).hasBinaryContent(damaged);
     }
 
     @Test
-    void aCutIsRememberedUntilTheLogIsRefilled() throws IOException {
-        byte[] whole = Files.readAllBytes(file);
-        Files.write(file, Arrays.copyOf(whole, whole.length - 5));
+    void aTruncationMarksTheLogIncompleteUntilItIsRepaired() throws IOException {
+        byte[] intact = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(intact, intact.length - 5));
         open().close();
         try (Store store = open()) {
-            assertThat(store.ballot().isIncomplete()).isTrue();
-            store.write(new Effects(store.ballot().incomplete(false).having(new Position(1, 4)), null, null, List.of()));
+            assertThat(store.electionState().isIncomplete()).isTrue();
+            store.write(new Effects(store.electionState().withIncomplete(false).withMembership(new Position(1, 4)), null, null, List.of()));
         }
         try (Store store = open()) {
-            assertThat(store.ballot()).isEqualTo(new Ballot(1, null, false, new Position(1, 4)));
+            assertThat(store.electionState()).isEqualTo(new ElectionState(1, null, false, new Position(1, 4)));
         }
     }
 
     @Test
-    void nothingIsCutIfTheCutCannotBeRecorded() throws IOException {
-        byte[] cut = Arrays.copyOf(Files.readAllBytes(file), lastRecord + 5);
-        Files.write(file, cut);
-        Files.createDirectory(folder.resolve("incomplete.tmp"));
+    void nothingIsTruncatedIfTheMarkerCannotBeWritten() throws IOException {
+        byte[] truncated = Arrays.copyOf(Files.readAllBytes(file), lastRecord + 5);
+        Files.write(file, truncated);
+        Files.createDirectory(directory.resolve("incomplete.tmp"));
         assertThatThrownBy(this::open).isInstanceOf(IOException.class);
-        assertThat(file).hasBinaryContent(cut);
+        assertThat(file).hasBinaryContent(truncated);
     }
 
     @Test
-    void entriesOfAnotherLeaderTakeThePlaceOfWhatWasThere() throws IOException {
+    void entriesOfANewLeaderReplaceConflictingOnes() throws IOException {
         try (Store store = open()) {
             store.write(entries(3, 1, 4));
         }
@@ -117,22 +117,22 @@ class StoreTest {
     }
 
     @Test
-    void termAndVoteAreRemembered() throws IOException {
-        Ballot ballot = new Ballot(9, OTHER.id());
+    void termAndVoteArePersisted() throws IOException {
+        ElectionState electionState = new ElectionState(9, OTHER.id());
         try (Store store = open()) {
-            store.write(new Effects(ballot, null, null, List.of()));
+            store.write(new Effects(electionState, null, null, List.of()));
         }
         try (Store store = open()) {
-            assertThat(store.ballot()).isEqualTo(ballot);
+            assertThat(store.electionState()).isEqualTo(electionState);
         }
     }
 
     @Test
-    void aSnapshotBeginsTheLogAnewAndACrashBetweenDoesNoHarm() throws IOException {
+    void aSnapshotRewritesTheLogAndACrashInBetweenIsHarmless() throws IOException {
         byte[] former = Files.readAllBytes(file);
         Snapshot installed = new Snapshot(20, 3, new Members(List.of(SELF, OTHER)), new byte[100_000]);
         try (Store store = open()) {
-            store.write(new Effects(null, installed, new Stretch(20, 3, List.of()), List.of()));
+            store.write(new Effects(null, installed, new EntryBatch(20, 3, List.of()), List.of()));
             store.write(entries(20, 3, 5));
         }
         assertThat(terms()).containsExactly(3, 5);
@@ -140,49 +140,49 @@ class StoreTest {
         Files.write(file, former);
         try (Store store = open()) {
             RaftLog log = store.log(new Rules());
-            assertThat(log.last()).isEqualTo(20);
+            assertThat(log.lastIndex()).isEqualTo(20);
             assertThat(log.lastTerm()).isEqualTo(3);
             assertThat(log.members()).isEqualTo(installed.members());
-            assertThat(log.isBegunAnew()).isTrue();
+            assertThat(log.needsRewrite()).isTrue();
         }
     }
 
     @Test
-    void aFullDiskRefusesAnAppendAndLeavesWhatWasThere() throws IOException {
+    void anAppendToAFullDiskFailsAndLeavesTheLogUnchanged() throws IOException {
         SmallDisk disk = new SmallDisk(20);
-        try (Store store = Store.open(folder, SELF, false, disk)) {
+        try (Store store = Store.open(directory, SELF, false, disk)) {
             assertThatThrownBy(() -> store.write(entries(6, 1, 1))).hasMessage("No space left on device");
-            assertThat(store.isDoubtful()).isFalse();
+            assertThat(store.isSuspect()).isFalse();
         }
         assertThat(terms()).hasSize(6);
-        disk.left.set(1_000);
-        try (Store store = Store.open(folder, SELF, false, disk)) {
+        disk.freeBytes.set(1_000);
+        try (Store store = Store.open(directory, SELF, false, disk)) {
             store.write(entries(6, 1, 1));
         }
         assertThat(terms()).hasSize(7);
     }
 
     @Test
-    void theFolderOfAnotherMemberAndADamagedSnapshotAreRefused() throws IOException {
-        assertThatThrownBy(() -> Store.open(folder, OTHER, false, FileChannel::open)).hasMessageContaining(OTHER.toString());
-        assertThatThrownBy(() -> Store.create(folder, SELF, BEGINNING, FileChannel::open)).hasMessageContaining("already contains a metadata log");
-        Files.write(folder.resolve("snapshot"), new byte[] {1}, StandardOpenOption.WRITE);
-        assertThatThrownBy(this::open).hasMessageContainingAll(folder.resolve("snapshot").toString(), "damaged");
+    void anotherMembersDirectoryAndADamagedSnapshotAreRejected() throws IOException {
+        assertThatThrownBy(() -> Store.open(directory, OTHER, false, FileChannel::open)).hasMessageContaining(OTHER.toString());
+        assertThatThrownBy(() -> Store.create(directory, SELF, INITIAL, FileChannel::open)).hasMessageContaining("already contains a metadata log");
+        Files.write(directory.resolve("snapshot"), new byte[] {1}, StandardOpenOption.WRITE);
+        assertThatThrownBy(this::open).hasMessageContainingAll(directory.resolve("snapshot").toString(), "damaged");
     }
 
     private Store open() throws IOException {
-        return Store.open(folder, SELF, false, FileChannel::open);
+        return Store.open(directory, SELF, false, FileChannel::open);
     }
 
     /** Returns the terms of all entries, starting with the snapshot's. */
     private List<Integer> terms() throws IOException {
         try (Store store = open()) {
             RaftLog log = store.log(new Rules());
-            return LongStream.rangeClosed(log.snapshot().index(), log.last()).mapToObj(index -> (int) log.term(index)).toList();
+            return LongStream.rangeClosed(log.snapshot().index(), log.lastIndex()).mapToObj(index -> (int) log.term(index)).toList();
         }
     }
 
     private static Effects entries(long previous, long previousTerm, long term) {
-        return new Effects(null, null, new Stretch(previous, previousTerm, List.of(new Entry(term, Entry.Kind.DATA, new byte[20]))), List.of());
+        return new Effects(null, null, new EntryBatch(previous, previousTerm, List.of(new Entry(term, Entry.Kind.DATA, new byte[20]))), List.of());
     }
 }

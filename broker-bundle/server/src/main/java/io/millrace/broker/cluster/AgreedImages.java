@@ -7,7 +7,7 @@ import io.millrace.broker.metadata.Images;
 import io.millrace.broker.metadata.MetadataBytes;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.TopicImage;
-import io.millrace.broker.quorum.Machine;
+import io.millrace.broker.quorum.StateMachine;
 import io.millrace.broker.quorum.Quorum;
 import java.time.Duration;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * The image that all nodes agree on. Each decides by its own copy; the change names the version that it was decided by, and is refused, everywhere alike, if
  * that is not the newest one. So it does not matter who decides, or whether a change is sent twice.
  */
-final class AgreedImages implements Images, Machine {
+final class AgreedImages implements Images, StateMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgreedImages.class);
     private static final Duration LONGEST = Duration.ofSeconds(20);
@@ -229,7 +229,7 @@ final class AgreedImages implements Images, Machine {
     }
 
     @Override
-    public void led(OptionalInt node, long term, boolean leading) {
+    public void onLeaderChange(OptionalInt node, long term, boolean leading) {
         leader.led(node, term, leading);
     }
 

@@ -102,8 +102,8 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
      */
     public static Cluster ofSeveral(Place place, ClusterMetadata metadata) {
         Cluster cluster = new Cluster(place, metadata);
-        boolean isThere = Quorum.isThere(place.quorum());
-        Member self = Quorum.self(place.quorum()).map(known -> new Member(place.node(), known.id(), place.peers(), known.votes()))
+        boolean isThere = Quorum.exists(place.quorum());
+        Member self = Quorum.self(place.quorum()).map(known -> new Member(place.node(), known.id(), place.peers(), known.isVoter()))
                 .orElseGet(() -> new Member(place.node(), Uuid.randomUuid(), place.peers(), false));
         cluster.member = self;
         cluster.node = new ClusterNode(place, cluster.lineage, metadata, cluster::leaseChanged,
@@ -156,7 +156,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             place.storage().registering(incarnation);
             metadata.share(records -> {
                 ClusterNode founded = new ClusterNode(place, lineage, metadata, this::leaseChanged,
-                        (machine, link) -> Quorum.found(place.quorum(), self, MetadataBytes.of(0, records), machine, link));
+                        (machine, link) -> Quorum.bootstrap(place.quorum(), self, MetadataBytes.of(0, records), machine, link));
                 founded.images().follow(founded.images().endReplay().agreed());
                 founded.lease().begin();
                 member = self;
@@ -222,7 +222,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     public void tell(Call call, ByteBuffer message) {
         ClusterNode known = node;
         if (call == Call.QUORUM && known != null) {
-            known.quorum().received(bytes(message));
+            known.quorum().receive(bytes(message));
         }
     }
 
@@ -371,8 +371,8 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         }
         Quorum quorum = known.quorum();
         return new QuorumStatus(quorum.leader().orElse(-1), quorum.term(), quorum.appliedIndex(), quorum.progress().stream()
-                .map(one -> new QuorumStatus.Replica(one.member().node(), one.member().id(), one.member().address(), one.member().votes(), one.end(), one.heard(),
-                        one.caughtUp())).toList());
+                .map(one -> new QuorumStatus.Replica(one.member().node(), one.member().id(), one.member().address(), one.member().isVoter(), one.lastIndex(), one.lastContact(),
+                        one.lastCaughtUp())).toList());
     }
 
     /** Waits a moment until the quorum has followed the removal of a node, so that the next node can be stopped right away. */
@@ -382,7 +382,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             return;
         }
         // The controller does it anyway, unless it is of an earlier release.
-        known.quorum().remove(gone).orTimeout(QUORUM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        known.quorum().removeMember(gone).orTimeout(QUORUM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         try {
             if (!await(() -> Voters.areSettledWithout(gone, known.quorum().members()))) {
                 LOG.warn("node {} is unregistered, and the voters have not changed accordingly yet; the controller goes on trying", gone);

@@ -15,7 +15,7 @@ import io.millrace.broker.peer.PeerStream;
 import io.millrace.broker.peer.Recognition;
 import io.millrace.broker.peer.RefusedException;
 import io.millrace.broker.peer.Visit;
-import io.millrace.broker.quorum.Link;
+import io.millrace.broker.quorum.Transport;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.Quorum;
 import io.millrace.broker.replica.PartitionId;
@@ -55,7 +55,7 @@ final class ClusterNode implements AutoCloseable {
     /** Opens the quorum. */
     @FunctionalInterface
     interface Opening {
-        Quorum open(AgreedImages machine, Link link);
+        Quorum open(AgreedImages machine, Transport link);
     }
 
     private final String clusterName;
@@ -84,7 +84,7 @@ final class ClusterNode implements AutoCloseable {
         this.images = new AgreedImages(metadata.follower(), (_, _, leads) -> led(leads));
         this.quorum = opening.open(images, (to, message) -> links.tell(to.address(), Call.QUORUM, message));
         images.changeBy(quorum);
-        this.offline = new OfflinePartitions(images, this::describeLogs, quorum::isLeading,
+        this.offline = new OfflinePartitions(images, this::describeLogs, quorum::isLeader,
                 image -> Boolean.parseBoolean(metadata.settingsBy(image).value(UncleanElection.ENABLE).strip()));
         this.controlling = new Controlling(self, images, quorum, TIMES, this::isGone, offline::changed);
         this.lease = new Lease(this::beat, TIMES, leaseChanged);

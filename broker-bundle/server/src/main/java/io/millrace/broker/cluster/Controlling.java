@@ -89,7 +89,7 @@ final class Controlling implements AutoCloseable {
 
     /** Does not wait for a decision: one that the others do not hear of takes long, and this node needs its lease from the next controller meanwhile. */
     boolean isLeading() {
-        return controller != null && quorum.isLeading();
+        return controller != null && quorum.isLeader();
     }
 
     /** This node is registered. */
@@ -139,7 +139,7 @@ final class Controlling implements AutoCloseable {
 
     /** @return whether this node has just begun to control */
     private synchronized boolean takeOver() {
-        boolean leads = wanted && quorum.isLeading();
+        boolean leads = wanted && quorum.isLeader();
         boolean begins = leads && controller == null;
         long now = now();
         if (begins) {
@@ -211,8 +211,8 @@ final class Controlling implements AutoCloseable {
     }
 
     private void admit(Member member) {
-        boolean votes = quorum.members().stream().anyMatch(known -> known.node() == member.node() && known.votes());
-        quorum.admit(new Member(member.node(), member.id(), member.address(), votes)).whenComplete((_, failed) -> {
+        boolean votes = quorum.members().stream().anyMatch(known -> known.node() == member.node() && known.isVoter());
+        quorum.addMember(new Member(member.node(), member.id(), member.address(), votes)).whenComplete((_, failed) -> {
             if (failed != null) {
                 LOG.warn("node {} is not in the quorum yet: {}", member.node(), failed.toString());
             }

@@ -172,7 +172,7 @@ final class Discovery implements AutoCloseable {
             Quorum quorum = node.quorum();
             if (quorum.members().stream().anyMatch(member -> member.id().equals(other.sender().id()))
                     && !other.sender().id().equals(self.get().id())) {
-                quorum.locate(other.sender());
+                quorum.updateAddress(other.sender());
             }
             if (other.sender().node() != place.node()) {
                 answering.put(other.sender().node(), other.sender().address());

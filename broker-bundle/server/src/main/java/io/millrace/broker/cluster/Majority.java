@@ -11,7 +11,7 @@ final class Majority {
 
     static String awaitedBy(Quorum quorum) {
         List<String> voters = quorum.members().stream()
-                .filter(Member::votes)
+                .filter(Member::isVoter)
                 .map(voter -> "node " + voter.node() + " at " + voter.address())
                 .toList();
         String needed = quorum.isIncomplete()

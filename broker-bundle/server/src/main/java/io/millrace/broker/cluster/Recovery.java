@@ -89,7 +89,7 @@ public final class Recovery {
         DurableFile.syncFolder(backup);
         // First, so that the new quorum never talks to a member of the old one.
         lineage.recovered(copy.self().node(), wallMillis).write(quorum.getParent());
-        copy.restartAlone(MetadataBytes.of(copy.lastIndex() + 1, plan.image()));
+        copy.resetToSingleVoter(MetadataBytes.of(copy.lastIndex() + 1, plan.image()));
         Exclusion.lift(quorum.getParent());
         return backup;
     }

@@ -37,7 +37,7 @@ final class Voters {
     /** Takes the next step towards the members that the metadata calls for. Does not block. */
     static void reconcile(Quorum quorum, Supplier<ClusterNodes> newest) {
         // Any other node may know members whose registrations it has not applied yet, as during its start.
-        if (!quorum.isLeading()) {
+        if (!quorum.isLeader()) {
             return;
         }
         // In this order: a node is registered before it is admitted, so a new member is never taken for a removed one.
@@ -50,15 +50,15 @@ final class Voters {
     private static CompletableFuture<Void> ask(Quorum quorum, Change change) {
         Member member = change.member();
         return switch (change.action()) {
-            case REMOVE -> quorum.remove(member.node());
+            case REMOVE -> quorum.removeMember(member.node());
             case DEMOTE -> quorum.demote(member.node());
-            case PROMOTE -> quorum.admit(new Member(member.node(), member.id(), member.address(), true));
+            case PROMOTE -> quorum.addMember(new Member(member.node(), member.id(), member.address(), true));
         };
     }
 
     static boolean areSettledWithout(int node, List<Member> members) {
         return members.stream().noneMatch(member -> member.node() == node)
-                && members.stream().filter(Member::votes).count() <= wanted(members.size());
+                && members.stream().filter(Member::isVoter).count() <= wanted(members.size());
     }
 
     /** @return empty if the members are right, or no learner is there to be promoted */
@@ -67,14 +67,14 @@ final class Voters {
         if (removed.isPresent()) {
             return Optional.of(new Change(Action.REMOVE, removed.get()));
         }
-        List<Member> voters = members.stream().filter(Member::votes).toList();
+        List<Member> voters = members.stream().filter(Member::isVoter).toList();
         if (voters.size() > wanted(members.size())) {
             return voters.stream()
                     .max(Comparator.comparing((Member voter) -> !live.test(voter.node())).thenComparing(Member::node))
                     .map(voter -> new Change(Action.DEMOTE, voter));
         }
         return members.stream()
-                .filter(member -> voters.size() < wanted(members.size()) && !member.votes() && live.test(member.node()))
+                .filter(member -> voters.size() < wanted(members.size()) && !member.isVoter() && live.test(member.node()))
                 .findFirst()
                 .map(learner -> new Change(Action.PROMOTE, learner));
     }

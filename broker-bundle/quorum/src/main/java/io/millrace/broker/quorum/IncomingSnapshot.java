@@ -6,28 +6,28 @@ import java.io.ByteArrayOutputStream;
  * Assembles a snapshot from InstallSnapshot chunks. Chunks from different leaders are never mixed, because each leader
  * creates its own snapshot.
  */
-final class Arrival {
+final class IncomingSnapshot {
 
     private final long term;
     private final long index;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-    Arrival(Message.Piece first) {
+    IncomingSnapshot(Message.InstallSnapshotRequest first) {
         this.term = first.term();
-        this.index = first.index();
+        this.index = first.lastIncludedIndex();
     }
 
-    boolean isOf(Message.Piece piece) {
-        return piece.term() == term && piece.index() == index;
+    boolean matches(Message.InstallSnapshotRequest chunk) {
+        return chunk.term() == term && chunk.lastIncludedIndex() == index;
     }
 
-    void add(Message.Piece piece) {
-        if (piece.offset() == bytes.size()) {
-            bytes.writeBytes(piece.bytes());
+    void add(Message.InstallSnapshotRequest chunk) {
+        if (chunk.offset() == bytes.size()) {
+            bytes.writeBytes(chunk.bytes());
         }
     }
 
-    int received() {
+    int bytesReceived() {
         return bytes.size();
     }
 

@@ -1,7 +1,7 @@
 package io.millrace.broker.quorum;
 
 /** Sends messages to other members. Never blocks; may lose, duplicate or reorder messages. */
-public interface Link {
+public interface Transport {
 
     /**
      * Delivers the bytes to {@link Quorum#receive} on the member at that address.

@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
  * request. The lease is tracked outside the quorum thread, so it also expires while that thread is blocked on the disk.
  * Thread-safe.
  */
-final class Backing {
+final class LastContact {
 
     private record Promise(long term, long until) {
 
@@ -23,18 +23,18 @@ final class Backing {
     private final Settings settings;
     private final Rules rules;
     private final Map<Uuid, Promise> promises = new ConcurrentHashMap<>();
-    private volatile long handedOver = -1;
+    private volatile long transferTerm = -1;
 
-    Backing(Uuid self, Settings settings, Rules rules) {
+    LastContact(Uuid self, Settings settings, Rules rules) {
         this.self = self;
         this.settings = settings;
         this.rules = rules;
     }
 
-    void heard(Member from, Message message, long now) {
-        if (message instanceof Message.Answer answer) {
-            long until = rules.leaseEnd(Rounds.sentAt(answer.round()), now, settings);
-            promises.merge(from.id(), new Promise(answer.term(), until), Promise::later);
+    void onReceive(Member from, Message message, long now) {
+        if (message instanceof Message.FollowerResponse response) {
+            long until = rules.leaseEnd(Rounds.sentAt(response.round()), now, settings);
+            promises.merge(from.id(), new Promise(response.term(), until), Promise::later);
         }
     }
 
@@ -42,19 +42,19 @@ final class Backing {
      * Must be called before a message is sent. TimeoutNow ends the lease, because the target of a leadership transfer
      * is elected regardless of any promise.
      */
-    void sending(Message message) {
-        if (message instanceof Message.TakeOver) {
-            handedOver = message.term();
+    void beforeSend(Message message) {
+        if (message instanceof Message.TimeoutNow) {
+            transferTerm = message.term();
         }
     }
 
     /** Returns whether this member is the leader and no other leader can have been elected. */
-    boolean confirms(View view, long now) {
-        return view.leading() && view.term() != handedOver && new Members(view.members())
-                .isMajority(voter -> voter.id().equals(self) || follows(voter, view.term(), now));
+    boolean hasLease(View view, long now) {
+        return view.isLeader() && view.term() != transferTerm && new Members(view.members())
+                .isMajority(voter -> voter.id().equals(self) || hasValidPromise(voter, view.term(), now));
     }
 
-    private boolean follows(Member voter, long term, long now) {
+    private boolean hasValidPromise(Member voter, long term, long now) {
         Promise last = promises.get(voter.id());
         return last != null && last.term == term && now < last.until;
     }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /** Opens files like {@link FileChannel#open}. Tests substitute a faulty disk. */
 @FunctionalInterface
-interface Channels {
+interface FileOpener {
 
     FileChannel open(Path file, OpenOption... options) throws IOException;
 }

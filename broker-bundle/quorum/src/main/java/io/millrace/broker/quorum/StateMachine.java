@@ -7,7 +7,7 @@ import java.util.OptionalInt;
  * thread that opens the quorum, before the quorum thread starts. A call blocks the quorum, so it must never wait for
  * the quorum.
  */
-public interface Machine {
+public interface StateMachine {
 
     /**
      * Applies a committed entry. The effect must depend only on the entries so far. An entry can be delivered again
@@ -36,5 +36,5 @@ public interface Machine {
      *
      * @param isLeader whether this node is the leader and has applied all entries committed before its term
      */
-    void led(OptionalInt leaderNode, long term, boolean leading);
+    void onLeaderChange(OptionalInt leaderNode, long term, boolean isLeader);
 }
