@@ -4,7 +4,7 @@ import io.millrace.api.config.NodeConfig;
 import io.millrace.connect.store.InternalTopic;
 import io.millrace.connect.store.InternalTopics;
 
-/** The topics that the configuration names where the platform works on a Kafka cluster of others. */
+/** The configured internal topics when the platform runs against an external Kafka cluster. */
 final class ClusterTopics {
 
     private final NodeConfig config;

@@ -16,12 +16,12 @@ import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All connectors of a cluster run on one of its nodes: has the connect runtime open here as long as this is the one. */
+/** All connectors of a cluster run on one node. Keeps the Connect runtime open while this node has that role. */
 final class ConnectDuty implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectDuty.class);
     private static final String NAME = "connect";
-    /** Less than what clients wait for an answer. */
+    /** Shorter than the clients' request timeout. */
     private static final Duration REST_PATIENCE = Duration.ofSeconds(20);
 
     private final BundleContext context;
@@ -31,12 +31,12 @@ final class ConnectDuty implements AutoCloseable {
     private final ConnectorFolder files;
     private final Doorkeeper doorkeeper = new Doorkeeper(REST_PATIENCE, NAME);
     private final Semaphore changes = new Semaphore(1);
-    private final Thread follower = Thread.ofVirtual().name("connect-duty").unstarted(this::follow);
+    private final Thread follower = Thread.ofVirtual().name("connect-leadership").unstarted(this::follow);
     private volatile boolean closing;
     private volatile boolean runs;
     private ServiceRegistration<?> entrance;
     private Cluster.Subscription subscription;
-    /** Null while another node has the duty. Of the follower's thread. */
+    /** Null while another node is the Connect leader. Accessed only by the watcher thread. */
     private ConnectRuntime runtime;
 
     ConnectDuty(BundleContext context, NodeConfig config, Broker broker, Cluster cluster, ConnectorFolder files) {
@@ -83,15 +83,15 @@ final class ConnectDuty implements AutoCloseable {
             return;
         }
         String where = where();
-        // First, for nobody may start what is being stopped.
+        // Reject requests first, so that none starts a connector that is being stopped.
         doorkeeper.elsewhere(where);
         if (runtime != null) {
-            LOG.info("connectors stop here: {}", where);
+            LOG.info("stopping the connectors on this node: {}", where);
             end();
         }
     }
 
-    /** Every node has a part of the tasks; the runtime finds out whether this one leads. */
+    /** Every node runs some of the tasks. The runtime itself checks whether this node is the leader. */
     private void share() throws InterruptedException {
         if (!cluster.has(NAME)) {
             doorkeeper.elsewhere(where());
@@ -108,7 +108,7 @@ final class ConnectDuty implements AutoCloseable {
         runtime.start();
     }
 
-    /** A node that others are about to join has no lease for a moment, but nobody could take its connectors over. */
+    /** A single node briefly loses its lease when others join, but no other node could take over its connectors. */
     private boolean has() {
         return cluster.has(NAME) || runs && cluster.nodes().size() == 1;
     }
@@ -116,9 +116,9 @@ final class ConnectDuty implements AutoCloseable {
     private String where() {
         ClusterNode holder = cluster.holder(NAME);
         if (holder == null) {
-            return "connectors run on no node yet";
+            return "no node runs the connectors yet";
         }
-        return holder.id() == broker.nodeId() ? "this node does not reach the others, so that connectors run on another one"
+        return holder.id() == broker.nodeId() ? "this node cannot reach the other nodes, so connectors run on another node"
                 : "connectors run on node " + holder.id();
     }
 
@@ -130,11 +130,11 @@ final class ConnectDuty implements AutoCloseable {
         }
     }
 
-    /** On return no connector runs. */
+    /** Returns when all connectors have stopped. */
     @Override
     public void close() {
         subscription.close();
-        // Nobody need wait for it any more.
+        // Release the requests that are waiting for the runtime.
         doorkeeper.delayed("the platform is stopping");
         try {
             entrance.unregister();

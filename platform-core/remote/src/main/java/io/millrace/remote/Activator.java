@@ -6,7 +6,7 @@ import io.millrace.remote.settings.ClusterSettings;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
-/** Reaches for the cluster in the background, for it may be away longer than anybody waits for a start. */
+/** Connects to the cluster in the background, because it may be unreachable for longer than startup may take. */
 public final class Activator implements BundleActivator {
 
     private RemoteCluster cluster;

@@ -13,12 +13,12 @@ import java.util.UUID;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
-/** What this node tells others of itself. */
+/** Determines the identity that this node advertises to the group. */
 final class OwnIdentity {
 
     private static final String FILE = "member.id";
     private static final String HTTPS = "https://";
-    /** Property of the kernel's services. */
+    /** A property of the kernel's services. */
     private static final String HTTP_ADDRESS = "millrace.http.address";
 
     private OwnIdentity() {}
@@ -28,7 +28,7 @@ final class OwnIdentity {
         ServiceReference<PluginManager> kernel = context.getServiceReference(PluginManager.class);
         String http = kernel == null ? config.get("http.listen") : String.valueOf(kernel.getProperty(HTTP_ADDRESS));
         if (http.startsWith(HTTPS)) {
-            // By the configured name, which is the one in the certificate.
+            // Use the configured host name, which is the one in the certificate.
             String listen = config.get("http.listen");
             http = listen.substring(0, listen.lastIndexOf(':')) + http.substring(http.lastIndexOf(':'));
         }
@@ -51,7 +51,7 @@ final class OwnIdentity {
         }
     }
 
-    /** The data folder is this process's alone, so whoever else has the id has ended. */
+    /** Only this process uses the data directory, so any other member with this id is a dead process. */
     private static String id(Path file) {
         try {
             if (Files.exists(file)) {
@@ -61,7 +61,7 @@ final class OwnIdentity {
             Files.writeString(file, id + "\n");
             return id;
         } catch (IOException e) {
-            throw new UncheckedIOException(file + " cannot be used: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot read or write " + file + ": " + e.getMessage(), e);
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The cluster as the platform's broker. */
+/** Presents the external Kafka cluster as the platform's broker. */
 record RemoteBroker(ClusterSettings cluster, String clusterId, Group group, Set<String> platformTopics) implements Broker, PlatformTopics {
 
     @Override
@@ -39,7 +39,7 @@ record RemoteBroker(ClusterSettings cluster, String clusterId, Group group, Set<
         return group.self();
     }
 
-    /** Nobody can be a member there without a session, so the group looks empty between two commits. */
+    /** Does nothing: membership on an external cluster needs a session, so the group looks empty between commits. */
     @Override
     public GroupMember join(String job, String clientId, Map<String, Integer> partitions) {
         return () -> { };

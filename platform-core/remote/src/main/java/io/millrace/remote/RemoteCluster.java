@@ -29,7 +29,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reaches the cluster, joins its group, and then offers both as the platform's broker. */
+/** Connects to the external cluster, joins the group, and then registers both as the platform's broker. */
 final class RemoteCluster implements HealthCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
@@ -52,11 +52,11 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
         this.context = context;
         this.settings = settings;
         this.identity = identity;
-        this.unreached = new Trouble("this node waits for the Kafka cluster at " + settings.bootstrap());
+        this.unreached = new Trouble("waiting for the Kafka cluster at " + settings.bootstrap());
         this.waiting = context.registerService(HttpResource.class, new WaitingResource(this::trouble), null);
     }
 
-    /** Why connectors do not run here; empty if they can. */
+    /** Returns why connectors cannot run on this node, or an empty string if they can. */
     private String trouble() {
         Group joined = group;
         return joined == null ? unreached.reason() : joined.problem();
@@ -72,14 +72,14 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
             NodeConfig config = NodeConfig.of(context);
             Set<String> names = ClusterSettings.stateTopics(config);
             StateTopics topics = new StateTopics(admin, clusterId, names, config.data().resolve(StateTopics.FILE));
-            // Before anything creates a lost topic again.
+            // Check before anything recreates a lost topic.
             for (Optional<String> obstacle = topics.obstacle(); obstacle.isPresent(); obstacle = topics.obstacle()) {
                 say(obstacle.get());
                 Thread.sleep(PAUSE_MILLIS);
             }
             reached = true;
             unreached.ends(System.currentTimeMillis());
-            LOG.info("works on the Kafka cluster {} at {}", clusterId, settings.bootstrap());
+            LOG.info("connected to the Kafka cluster {} at {}", clusterId, settings.bootstrap());
             logs = new RemoteLogs(settings, admin);
             group = new Group(settings, admin, identity);
             group.start();
@@ -105,10 +105,10 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
                 }
                 return admin.describeCluster().clusterId().get(ANSWER_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
-                say(e.getCause() instanceof UnsupportedVersionException old ? "it is too old, Kafka 2.4 or later is needed: " + old.getMessage()
-                        : e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException ? "nobody answers" : Rights.told(e.getCause(), "DESCRIBE on the cluster"));
+                say(e.getCause() instanceof UnsupportedVersionException old ? "the cluster is too old, Kafka 2.4 or later is required: " + old.getMessage()
+                        : e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException ? "no broker responds" : Rights.told(e.getCause(), "DESCRIBE on the cluster"));
             } catch (TimeoutException e) {
-                say("nobody answers");
+                say("no broker responds");
             } catch (KafkaException e) {
                 Throwable cause = e.getCause() == null ? e : e.getCause();
                 say(cause.getMessage());

@@ -21,17 +21,17 @@ record StateTopic(String name, String id, String policy) {
         return id != null && policy.equals(COMPACT);
     }
 
-    /** @param knownId the id that the topic had when this node last used it; null if it never did */
+    /** @param knownId the topic's id when this node last used it; null if this node never used it */
     Optional<String> loss(String knownId) {
         if (knownId == null) {
             return Optional.empty();
         }
         if (id == null) {
-            return Optional.of("topic " + name + " has been deleted, and with it the state that this node kept there");
+            return Optional.of("topic " + name + " has been deleted, including the state that this node stored in it");
         }
         return knownId.equals(id) || knownId.equals(NO_ID) || id.equals(NO_ID) ? Optional.empty()
                 : Optional.of("topic " + name + " has been deleted and created again, so the state that this node"
-                        + " kept there may be gone");
+                        + " stored in it may be lost");
     }
 
     Optional<String> risk() {

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when a topic that holds the platform's state is deleted or no longer compacted, which a foreign cluster
- * cannot be made to refuse. The ids of the topics that this node has used are kept in its data directory. Thread-safe.
+ * Detects when a topic that holds the platform's state is deleted or no longer compacted. An external cluster cannot
+ * be made to reject such changes. The ids of the topics that this node has used are stored in its data directory.
+ * Thread-safe.
  */
 final class StateTopics implements HealthCheck {
 
@@ -55,16 +56,16 @@ final class StateTopics implements HealthCheck {
         this.file = file;
     }
 
-    /** Why the node must not start on these topics: one is lost, or that cannot be told yet. */
+    /** Returns why the node must not start on these topics: one is lost, or the check could not be completed. */
     Optional<String> obstacle() throws InterruptedException {
         try {
             return Files.exists(file) ? check().stream().findFirst() : Optional.empty();
         } catch (ExecutionException | TimeoutException | IOException e) {
-            return Optional.of("the topics " + names + " cannot be checked against " + file + ": " + e);
+            return Optional.of("cannot check the topics " + names + " against " + file + ": " + e);
         }
     }
 
-    /** Checks until the thread is interrupted; often at first, when the topics are being created. */
+    /** Checks until the thread is interrupted; more often at first, while the topics are being created. */
     void watch() throws InterruptedException {
         Duration pause = FIRST_PAUSE;
         while (true) {
@@ -74,15 +75,15 @@ final class StateTopics implements HealthCheck {
             try {
                 check();
             } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("the cluster does not describe {}; the group's own check reports that", names, e);
+                LOG.debug("cannot describe the topics {}; the group's health check reports the cause", names, e);
             } catch (IOException e) {
-                findings = List.of(finding(FILE, file + " cannot be used: " + e));
+                findings = List.of(finding(FILE, "cannot read or write " + file + ": " + e));
             }
             findings.stream().filter(found -> !before.contains(found)).forEach(found -> LOG.error(found.detail()));
         }
     }
 
-    /** @return the losses */
+    /** @return a message for each lost topic */
     private List<String> check() throws InterruptedException, ExecutionException, TimeoutException, IOException {
         Properties known = read();
         List<String> losses = new ArrayList<>();
@@ -95,7 +96,7 @@ final class StateTopics implements HealthCheck {
             }
             String key = clusterId + "/" + name;
             Optional<String> loss = topic.loss(known.getProperty(key))
-                    .map(what -> what + "; to go on with what is there now, remove its line from " + file);
+                    .map(what -> what + "; to continue with the current state, remove the topic's line from " + file);
             loss.ifPresent(losses::add);
             loss.or(topic::risk).ifPresent(problem -> found.add(finding(name, problem)));
             if (loss.isEmpty() && topic.isUsable()) {
@@ -109,7 +110,7 @@ final class StateTopics implements HealthCheck {
         return losses;
     }
 
-    /** @return null if the name is invalid or the user may not see it, which those who use the topic report */
+    /** @return null if the name is invalid or access is denied; the topic's users report these errors */
     private StateTopic describe(String name) throws InterruptedException, ExecutionException, TimeoutException {
         try {
             Uuid id = get(admin.describeTopics(List.of(name)).topicNameValues().get(name)).topicId();
@@ -132,7 +133,7 @@ final class StateTopics implements HealthCheck {
             return policy == null ? StateTopic.COMPACT : policy.value();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof UnsupportedVersionException) {
-                // Kafka Connect takes it on trust then, too.
+                // Kafka Connect also assumes compaction in this case.
                 return StateTopic.COMPACT;
             }
             throw e;

@@ -7,7 +7,7 @@ import io.millrace.api.http.HttpResource;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Stands where connectors are to be found, as long as the cluster is not reached, and says so. */
+/** Serves the Connect REST paths with status 503 and the reason until the node has joined the group. */
 record WaitingResource(Supplier<String> trouble) implements HttpResource {
 
     @Override
@@ -18,6 +18,6 @@ record WaitingResource(Supplier<String> trouble) implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) {
         String why = trouble.get();
-        throw new HttpError(503, "this node waits for the Kafka cluster" + (why.isEmpty() ? "" : ": " + why));
+        throw new HttpError(503, "this node is waiting for the Kafka cluster" + (why.isEmpty() ? "" : ": " + why));
     }
 }

@@ -1,2 +1,2 @@
-/** Stands in for the broker where the platform works on a Kafka cluster of others. */
+/** Replaces the built-in broker when the platform runs against an external Kafka cluster. */
 package io.millrace.remote;

@@ -7,15 +7,15 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** What a cluster with ACLs refused, by the right that is missing: Kafka's own messages leave out which one, and of what. */
+/** Names the missing ACL in an authorization failure. Kafka's own messages omit the operation and the resource. */
 public final class MissingRight {
 
     private MissingRight() {}
 
     /**
-     * @param sink          whether the task that failed is one
-     * @param transactional its transactional id, for sources that have one
-     * @return the failure; with one around it that names the right, if that is the cause
+     * @param sink          whether the failed task is a sink task
+     * @param transactional supplies the transactional id of a source task that has one
+     * @return the failure, wrapped in an exception that names the permission if a missing one caused it
      */
     public static Throwable named(Throwable failure, boolean sink, Supplier<String> transactional) {
         for (Throwable cause = failure; cause != null && cause != cause.getCause(); cause = cause.getCause()) {
@@ -27,7 +27,7 @@ public final class MissingRight {
                 default -> "";
             };
             if (!right.isEmpty()) {
-                return new ConnectException("the user that this task has on the Kafka cluster lacks the right " + right + "; add it with kafka-acls", failure);
+                return new ConnectException("this task's Kafka user lacks the permission " + right + "; add it with kafka-acls", failure);
             }
             if (cause instanceof AuthorizationException) {
                 return failure;

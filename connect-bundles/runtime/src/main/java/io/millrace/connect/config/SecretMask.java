@@ -8,13 +8,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Replaces secrets in a text, in one pass and the longest first. Immutable.
+ * Replaces secrets in a string in one pass, longest first. Immutable.
  *
- * @param replacements by the secret, which is never empty
+ * @param replacements keyed by the secret, which is never empty
  */
 record SecretMask(Map<String, String> replacements) {
 
-    /** Shorter ones occur within words by chance, and are replaced only where they stand alone. */
+    /** Shorter secrets occur inside words by chance, so they are replaced only as whole words. */
     static final int SHORTEST_PART = 6;
 
     SecretMask {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * The secrets that connectors were configured with in this process: values of variables, settings that are named like
  * passwords, and passwords in URLs. Plugins and drivers repeat their settings in errors and log lines, so every such
- * text passes {@link #mask} before anybody sees it. Thread-safe.
+ * text passes through {@link #mask} before it is shown. Thread-safe.
  */
 public final class Secrets {
 
@@ -19,10 +19,10 @@ public final class Secrets {
 
     private static final Pattern SECRET_KEY = Pattern.compile("(?i)(?:password|passwd|pwd|passphrase|secret|token"
             + "|jaas\\.config|user\\.info|(?:api|secret|access|private|keystore)[._-]?key)$");
-    /** Their values are names that the whole log is about, wherever they come from. */
+    /** Settings whose values are names that appear throughout the log. They are not masked, even from a variable. */
     private static final Pattern PUBLIC_KEY = Pattern.compile("(?i)(?:^|\\.)(?:topics?|prefix|name|class|converter"
             + "|tables?|host|hostname|port|user|username|dbname|servers|mode)$");
-    /** A parameter or JAAS option; a URL's login; Oracle's form of it. */
+    /** A URL parameter or JAAS option; the credentials in a URL; the credentials in an Oracle URL. */
     private static final List<Pattern> EMBEDDED = List.of(
             Pattern.compile("(?i)(?:password|pwd|secret)\\s{0,9}=\\s{0,9}[\"'{]?([^\"'}&;\\s]+)"),
             Pattern.compile("://[^/:@\\s]*:([^/\\s]+)@"),
@@ -30,7 +30,7 @@ public final class Secrets {
     /** Masking a word or a small number would garble unrelated text, and the gaps would give it away. */
     private static final Pattern COMMON = Pattern.compile("(?s).{0,5}|\\p{Alpha}{0,11}|\\d{0,7}");
 
-    /** The one used longest ago first. Guarded by the class's monitor. */
+    /** Least recently used first. Guarded by the class's monitor. */
     private static final LinkedHashMap<String, String> KNOWN = new LinkedHashMap<>(16, 0.75f, true);
     private static volatile SecretMask known = new SecretMask(Map.of());
 
@@ -66,7 +66,7 @@ public final class Secrets {
         }
     }
 
-    /** The secrets in one setting, however short, with what is shown instead of each. */
+    /** Returns the secrets in one setting, however short, each with its replacement. */
     static Map<String, String> of(Variables.Resolved config, String key) {
         Map<String, String> found = new HashMap<>();
         String value = config.values().get(key);

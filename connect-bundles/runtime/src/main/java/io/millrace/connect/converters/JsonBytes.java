@@ -3,17 +3,17 @@ package io.millrace.connect.converters;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** JSON that is being written, with the escapes that Jackson makes. For one thread at a time. */
+/** A buffer for writing JSON, with the same escapes as Jackson. Not thread-safe. */
 final class JsonBytes {
 
     private static final int LONGEST_ESCAPE = 6;
     private static final int LONGEST_NUMBER = 20;
     private static final int LONGEST_FRACTION = 3;
-    /** From here on Java writes a number without an exponent. */
+    /** Java prints numbers in this range without an exponent. */
     private static final double SMALLEST_PLAIN = 1e-3;
     private static final double LARGEST_PLAIN = 1e7;
     private static final byte[] HEX = "0123456789ABCDEF".getBytes(StandardCharsets.US_ASCII);
-    /** What stands behind the backslash; 0 for characters that are written as they are, or by their code. */
+    /** The character after the backslash; 0 for characters that are written literally or as a Unicode escape. */
     private static final byte[] SHORT_ESCAPES = new byte[0x80];
 
     static {
@@ -58,7 +58,7 @@ final class JsonBytes {
         size += some.length;
     }
 
-    /** @param plain nothing but ASCII, and nothing to be escaped */
+    /** @param plain ASCII only, with nothing to escape */
     void raw(String plain) {
         int length = plain.length();
         ensure(length);
@@ -73,7 +73,8 @@ final class JsonBytes {
         if (value < 0) {
             bytes[size++] = '-';
         }
-        // Negative, for the least of all has no counterpart; two digits at a time from the last on, as division is what takes time.
+        // Work on the negative value, because Long.MIN_VALUE has no positive counterpart.
+        // Write two digits at a time from the right, because division is the expensive step.
         long left = value < 0 ? value : -value;
         int end = size + LONGEST_NUMBER;
         int at = end;
@@ -92,7 +93,7 @@ final class JsonBytes {
         size += end - at;
     }
 
-    /** Finite, with the digits of {@link Double#toString}, which takes several times as long for what most numbers are: few digits behind the point. */
+    /** Writes a finite number like {@link Double#toString}, but several times faster if it has few decimal places. */
     void real(double value) {
         double distance = Math.abs(value);
         long thousandths = (long) (distance * 1_000 + 0.5);
@@ -100,7 +101,7 @@ final class JsonBytes {
             raw(Double.toString(value));
             return;
         }
-        // The number is the nearest one to these digits, and without zeros at the end no others are as few.
+        // The value is the double nearest to these digits, and without trailing zeros they are its shortest form.
         if (value < 0) {
             raw((byte) '-');
         }
@@ -136,7 +137,7 @@ final class JsonBytes {
         size = at;
     }
 
-    /** From the first character that is more than a byte. */
+    /** The slow path: writes the string from the first character that needs more than one byte. */
     private void rest(String text, int from) {
         ensure((text.length() - from) * LONGEST_ESCAPE + 1);
         for (int i = from; i < text.length(); i++) {

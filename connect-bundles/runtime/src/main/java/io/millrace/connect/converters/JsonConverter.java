@@ -11,15 +11,16 @@ import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.json.JsonConverterConfig;
 
 /**
- * Kafka's converter to JSON, to the same bytes at a fraction of the cost: what depends on the schema alone is made once for each schema and not for each record.
- * That is the text of the schema, which stands before every record and is several times as long as a row of a table, and the {@link JsonForm} of its values.
- * JSON without a schema is read likewise, by a {@link JsonReader}.
+ * A faster version of Kafka's JSON converter that produces the same bytes. Everything that depends only on the schema
+ * is computed once per schema instead of once per record: the {@link JsonForm} for its values, and the serialized
+ * schema, which precedes every record and is several times as long as a table row. JSON without a schema is read by a
+ * {@link JsonReader}.
  */
 public final class JsonConverter extends org.apache.kafka.connect.json.JsonConverter {
 
     private static final int MOST_SCHEMAS = 200;
     private static final int MOST_KEPT_BYTES = 1 << 20;
-    /** Of a schema that was there once; there are sources that make a new one for every record. */
+    /** Marks a schema that was seen only once. Some sources create a new schema for every record. */
     private static final Known SEEN = new Known(null, null, null);
 
     private final org.apache.kafka.connect.json.JsonConverter payloads = new org.apache.kafka.connect.json.JsonConverter();
@@ -28,10 +29,10 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
     private final AtomicReference<JsonBytes> spare = new AtomicReference<>();
     private volatile Known last = SEEN;
     private JsonConverterConfig config;
-    /** One for all records, which the user has set. */
+    /** Whether the user configured one schema for all records. */
     private boolean givenSchema;
 
-    /** @param head all before the payload */
+    /** @param head all bytes before the payload */
     private record Known(Schema schema, byte[] head, JsonForm form) {}
 
     @Override
@@ -73,7 +74,7 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
             try {
                 return new SchemaAndValue(null, JsonReader.read(value));
             } catch (IOException | RuntimeException _) {
-                // Kafka's converter says what is wrong, if it thinks so.
+                // Fall back to Kafka's converter, which reports the error if it sees one too.
             }
         }
         return super.toConnectData(topic, value);
@@ -103,7 +104,7 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
         }
     }
 
-    /** What is before the payload is taken from what Kafka's converter makes of the record. */
+    /** Extracts the bytes before the payload from the output of Kafka's converter. */
     private byte[] head(String topic, Schema schema, Object value) {
         if (!config.schemasEnabled()) {
             return new byte[0];

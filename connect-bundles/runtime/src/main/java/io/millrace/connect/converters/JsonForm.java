@@ -18,15 +18,16 @@ import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.json.JsonConverterConfig;
 
 /**
- * How values of a schema are written as JSON: to the bytes that Kafka's converter makes, without the tree of nodes that it makes first, which costs several times
- * as much as the text. What is rare is left to that converter, and so is every value that it refuses. Immutable.
+ * Writes the values of one schema as JSON. Produces the same bytes as Kafka's converter but skips its intermediate node
+ * tree, which costs several times as much as the text. Rare types and invalid values are delegated to Kafka's
+ * converter. Immutable.
  */
 final class JsonForm {
 
     private static final Set<String> RARE = Set.of(Date.LOGICAL_NAME, Time.LOGICAL_NAME, Timestamp.LOGICAL_NAME);
     private static final byte[] NULL = {'n', 'u', 'l', 'l'};
 
-    /** @param name with what stands around it */
+    /** @param name the field name with its surrounding punctuation */
     private record Column(Field field, byte[] name, boolean hasDefault, JsonForm form) {}
 
     private final Schema schema;
@@ -37,7 +38,7 @@ final class JsonForm {
     private final JsonForm elements;
     private final Object instead;
     private final JsonConverter kafkas;
-
+/** @param fallback Kafka's converter, configured to write no schemas */
     /** @param kafkas writes no schemas */
     JsonForm(Schema schema, JsonConverterConfig config, JsonConverter kafkas) {
         this.schema = schema;
@@ -73,7 +74,7 @@ final class JsonForm {
         return value instanceof BigDecimal number && bytes(Decimal.fromLogical(schema, number), to);
     }
 
-    /** @return whether the value is one that the schema may have */
+    /** @return whether the value is valid for the schema */
     private boolean plain(Object value, JsonBytes to) {
         return switch (type) {
             case INT8 -> value instanceof Byte number && integer(number, to);
@@ -142,7 +143,7 @@ final class JsonForm {
     private boolean row(Struct row, JsonBytes to) {
         for (Column column : columns) {
             to.raw(column.name);
-            // By its place, which is quicker than by its name; but then a default takes the place of null.
+            // Access by index is faster than by name, but replaces null with the default.
             column.form.write(column.hasDefault ? row.getWithoutDefault(column.field.name()) : row.get(column.field), to);
         }
         if (columns.length == 0) {

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads JSON that has no schema to what Kafka's converter makes of it, without the tree of nodes that it makes first. */
+/** Parses schemaless JSON into the same values as Kafka's converter, without its intermediate node tree. */
 final class JsonReader {
 
     private static final JsonFactory JSON = JsonFactory.builder().enable(JsonReadFeature.ALLOW_LEADING_ZEROS_FOR_NUMBERS)
@@ -20,8 +20,8 @@ final class JsonReader {
     private JsonReader() {}
 
     /**
-     * @return maps, lists, texts, {@link Long}, {@link Double}, {@link Boolean} and null
-     * @throws IOException if it is no JSON, or nothing at all
+     * @return maps, lists, strings, {@link Long}, {@link Double}, {@link Boolean} and null
+     * @throws IOException if the input is empty or not valid JSON
      */
     static Object read(byte[] json) throws IOException {
         try (JsonParser parser = JSON.createParser(json)) {
@@ -39,11 +39,11 @@ final class JsonReader {
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             case VALUE_NULL -> null;
-            case null, default -> throw new IOException("no value but " + token);
+            case null, default -> throw new IOException("expected a value but found " + token);
         };
     }
 
-    /** Kafka's converter makes a {@link java.math.BigDecimal} first, which differs at the ends: it has no negative zero, and limits. */
+    /** Kafka's converter goes through {@link java.math.BigDecimal}, which has no negative zero and limits the range. */
     private static double real(JsonParser parser) throws IOException {
         double value = parser.getDoubleValue();
         return value == 0 || Double.isInfinite(value) ? parser.getDecimalValue().doubleValue() : value;

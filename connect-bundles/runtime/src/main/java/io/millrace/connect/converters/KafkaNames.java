@@ -1,6 +1,6 @@
 package io.millrace.connect.converters;
 
-/** What users call the classes that run: converters that stand in for Kafka's have Kafka's names. */
+/** Maps a class to the name that users see: a converter that replaces one of Kafka's has Kafka's class name. */
 public final class KafkaNames {
 
     private KafkaNames() {}

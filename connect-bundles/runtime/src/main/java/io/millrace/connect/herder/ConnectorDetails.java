@@ -6,8 +6,9 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * What a connector's class tells of its connector, and what it can be asked to do: {@code public Map<String, Object> connectorDetails(Map<String, String> config)}
- * and {@code public Map<String, Object> connectorSignal(Map<String, String> config, Map<String, Object> signal)}.
+ * Calls the optional connector methods that report details and accept signals:
+ * {@code public Map<String, Object> connectorDetails(Map<String, String> config)} and
+ * {@code public Map<String, Object> connectorSignal(Map<String, String> config, Map<String, Object> signal)}.
  */
 public final class ConnectorDetails {
 
@@ -17,24 +18,24 @@ public final class ConnectorDetails {
         this.herder = herder;
     }
 
-    /** @throws HttpError if its class has nothing to tell */
+    /** @throws HttpError if the connector class provides no details */
     public Object of(String name) throws InterruptedException {
-        return call(name, "connectorDetails", "tells nothing of its connectors");
+        return call(name, "connectorDetails", "provides no details");
     }
 
-    /** @throws HttpError if its class cannot be asked for anything, or not for this, or not now */
+    /** @throws HttpError if the connector class does not support signals, or rejects this one */
     public Object signal(String name, Map<?, ?> signal) throws InterruptedException {
-        return call(name, "connectorSignal", "takes no signals", signal);
+        return call(name, "connectorSignal", "does not support signals", signal);
     }
 
     private Object call(String name, String method, String otherwise, Map<?, ?>... more) throws InterruptedException {
         HostedConnector connector = herder.connector(name);
         try {
-            OwnMethods.Target target = OwnMethods.find(connector, herder.node()).orElseThrow(() -> new HttpError(409, "the plugin of connector " + name + " is not here; install it"));
+            OwnMethods.Target target = OwnMethods.find(connector, herder.node()).orElseThrow(() -> new HttpError(409, "the plugin of connector " + name + " is not installed; install it"));
             Map<?, ?>[] arguments = new Map<?, ?>[more.length + 1];
             arguments[0] = target.config();
             System.arraycopy(more, 0, arguments, 1, more.length);
-            return OwnMethods.call("ask-" + name, target.entry().provided(), herder.node().settings().callLimit(), method, arguments)
+            return OwnMethods.call("call-" + name, target.entry().provided(), herder.node().settings().callLimit(), method, arguments)
                     .orElseThrow(() -> new HttpError(404, "connector " + name + ": its class " + target.entry().name() + " " + otherwise));
         } catch (ConfigException e) {
             throw new HttpError(400, e.getMessage());

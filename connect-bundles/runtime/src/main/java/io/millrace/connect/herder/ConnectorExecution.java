@@ -19,7 +19,10 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What runs of a connector: its object, its tasks, and what its plugin does while it rests. Changed by the connector's operations, read by anybody. */
+/**
+ * The running parts of a connector: its instance, its tasks, and its plugin's hook while it is paused or stopped.
+ * Modified only by the connector's operations; readable from any thread.
+ */
 final class ConnectorExecution {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorExecution.class);
@@ -30,17 +33,17 @@ final class ConnectorExecution {
     private final ConnectorConfigs configs;
     private final String connector;
     private final AbandonableCalls calls;
-    /** Plugins that anything of it comes from. */
+    /** The plugins that supply any of its classes. */
     private final Set<Plugin> uses = ConcurrentHashMap.newKeySet();
     private final Tasks tasks;
 
     private volatile ConnectorInstance instance;
     private volatile String remark = "";
-    /** What the instance's settings are made of. */
+    /** The resolved settings of the instance. */
     private Variables.Resolved resolved;
     private Resting resting = Resting.NONE;
 
-    /** @param host where a group of nodes shares the tasks, else null */
+    /** @param host null unless a group of nodes shares the tasks */
     ConnectorExecution(Node node, ConnectorConfigs configs, TaskHost host, String connector, ActiveTopics topics) {
         this.node = node;
         this.configs = configs;
@@ -63,21 +66,21 @@ final class ConnectorExecution {
         return tasks;
     }
 
-    /** The class of its object; empty while there is none. */
+    /** Returns the class of the instance, or empty while there is no instance. */
     Optional<Catalog.Entry> entry() {
         return Optional.ofNullable(instance).map(ConnectorInstance::entry);
     }
 
-    /** What of the configuration may be meant otherwise, or empty. */
+    /** Returns a warning about settings that are probably misspelled, or an empty string. */
     String remark() {
         return remark;
     }
 
     /**
-     * Makes its object, and its tasks unless those that run are the same.
+     * Starts the connector instance, and its tasks unless the running ones are up to date.
      *
-     * @param back where the object calls the runtime
-     * @return how many tasks it has
+     * @param callbacks receives the instance's calls to the runtime
+     * @return the number of tasks
      */
     int start(Catalog.Entry entry, Variables.Resolved settings, ConnectorContexts.Calls back) throws InterruptedException {
         use(entry.provided());
@@ -92,22 +95,22 @@ final class ConnectorExecution {
         return wanted.size();
     }
 
-    /** Asks its object which tasks it wants by now. */
+    /** Asks the instance for its current task configurations and applies them. */
     void reconfigure(boolean paused) throws InterruptedException {
         List<Map<String, String>> wanted = instance.taskConfigs();
         List<Map<String, String>> shown = resolved.restored(wanted);
         if (!tasks.serve(instance, wanted, shown)) {
-            LOG.info("connector {} changes its tasks from {} to {}", connector, tasks.shown().size(), wanted.size());
+            LOG.info("connector {}: reconfiguring tasks, from {} to {} task(s)", connector, tasks.shown().size(), wanted.size());
             tasks.start(instance, wanted, shown, paused);
         }
     }
 
-    /** How long what its variables stand for holds; empty if that is not looked at again. */
+    /** Returns how long the values of its variables are valid, or empty if they are not reloaded. */
     OptionalLong timeToLiveMs() {
         return instance.config().reloads() && resolved.ttlMs() < Long.MAX_VALUE ? OptionalLong.of(Math.max(SHORTEST_TTL_MS, resolved.ttlMs())) : OptionalLong.empty();
     }
 
-    /** A setting without a namesake may well be the connector's own business, as those of a driver that it passes on. */
+    /** Warns only of unknown settings that resemble a known one. Others may be passed on, to a driver for example. */
     void remarkOnSettings() throws InterruptedException {
         String before = remark;
         String likely = instance.unknownSettings().stream().filter(setting -> setting.meant() != null).map(UnknownSettings.Unknown::toString)
@@ -118,17 +121,17 @@ final class ConnectorExecution {
         }
     }
 
-    /** Its tasks are known, but do not run. */
+    /** Registers the stored tasks without running them. */
     void parkTasks() {
         tasks.park(configs.tasks(connector));
     }
 
-    /** It has no tasks any more. */
+    /** Removes all tasks, including their stored configurations. */
     void removeTasks() throws InterruptedException {
         try {
             configs.putTasks(connector, List.of());
         } catch (ConnectException e) {
-            LOG.warn("connector {} is stopped, but its former tasks are still stored: {}", connector, e.getMessage());
+            LOG.warn("connector {} is stopped, but its task configurations could not be removed: {}", connector, e.getMessage());
         }
         tasks.park(List.of());
     }
@@ -137,7 +140,7 @@ final class ConnectorExecution {
         return resting != Resting.NONE;
     }
 
-    /** @param work what its plugin does until the next {@link #stop} */
+    /** @param hook runs until the next {@link #stop} */
     void rest(Resting work) {
         resting = work;
         if (work.provided() != null) {
@@ -145,12 +148,12 @@ final class ConnectorExecution {
         }
     }
 
-    /** Whoever waits for the code of its object gives up. */
+    /** Releases the thread that is waiting for a call into the instance. */
     void abandonCall() {
         calls.abandon();
     }
 
-    /** Its tasks go on. */
+    /** Stops the instance. Its tasks keep running. */
     void stopInstance() throws InterruptedException {
         ConnectorInstance stopped = instance;
         instance = null;
@@ -159,7 +162,7 @@ final class ConnectorExecution {
         }
     }
 
-    /** Ends all of it and lets go of its plugins. */
+    /** Stops everything and releases the plugins. */
     void stop() throws InterruptedException {
         tasks.stop();
         stopInstance();

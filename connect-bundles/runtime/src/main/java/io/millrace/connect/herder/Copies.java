@@ -28,15 +28,15 @@ public final class Copies {
         return herder.names().stream().filter(name -> herder.find(name).isPresent() && CopyDefaults.isCopy(herder.config(name))).toList();
     }
 
-    /** @return problems, warnings and tables; nothing has changed */
+    /** @return problems, warnings and tables; changes nothing */
     public Map<?, ?> check(String name, Map<String, String> settings) throws InterruptedException {
         return call("connectorCheck", config(name, settings));
     }
 
-    /** @return what {@link #check} found */
+    /** @return the result of {@link #check} */
     public Map<?, ?> create(String name, Map<String, String> settings) throws InterruptedException {
         if (herder.find(name).isPresent()) {
-            throw new HttpError(409, "a copy or connector named " + name + " exists already; choose another name");
+            throw new HttpError(409, "a copy or connector named " + name + " already exists; choose another name");
         }
         Map<?, ?> found = check(name, settings);
         if (found.get("problems") instanceof List<?> problems && !problems.isEmpty()) {
@@ -46,7 +46,7 @@ public final class Copies {
         return found;
     }
 
-    /** What the copy tells of itself, corrected by what only the runtime knows: that it is paused, or that a task has failed. */
+    /** Returns the copy's own status, overridden by what only the runtime knows: a pause or a failed task. */
     public Map<Object, Object> status(String name) throws InterruptedException {
         Map<Object, Object> status = new LinkedHashMap<>((Map<?, ?>) details.of(require(name)));
         HostedConnector.Status connector = herder.connector(name).status();
@@ -74,7 +74,7 @@ public final class Copies {
 
     private String require(String name) {
         if (herder.find(name).isEmpty() || !CopyDefaults.isCopy(herder.config(name))) {
-            throw new HttpError(404, "there is no copy " + name + "; millrace copy list shows the copies");
+            throw new HttpError(404, "copy " + name + " does not exist; millrace copy list shows the copies");
         }
         return name;
     }
@@ -83,7 +83,7 @@ public final class Copies {
         Map<String, String> config = new LinkedHashMap<>(settings);
         config.put("name", name);
         if (config.put("connector.class", CopyDefaults.CONNECTOR_CLASS) != null || config.containsValue(null)) {
-            throw new HttpError(400, "a copy has no setting connector.class, and no setting may be null");
+            throw new HttpError(400, "connector.class may not be set for a copy, and no setting may be null");
         }
         return config;
     }

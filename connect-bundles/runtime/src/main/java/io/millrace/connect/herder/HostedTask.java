@@ -19,7 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A task that this node was given: made from what is stored of it, without its connector's object. Changed by one thread, read by anybody. */
+/**
+ * A task assigned to this node, created from its stored configuration without the connector instance. Modified by one
+ * thread; readable from any.
+ */
 final class HostedTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedTask.class);
@@ -30,16 +33,16 @@ final class HostedTask {
     private final Map<String, String> settings;
     private final TaskCounters counters;
     private final Set<Plugin> uses = ConcurrentHashMap.newKeySet();
-    /** Written before the runner is. */
+    /** Written before the runner. */
     private volatile boolean sink;
     private volatile TaskRunner runner;
-    /** As long as there is no runner. */
+    /** The status while there is no runner. */
     private volatile TaskRunner.Status waits;
     private volatile boolean ending;
     private volatile boolean ended;
     private boolean paused;
 
-    /** @param settings the task's own, with variables */
+    /** @param settings the task's configuration, with unresolved variables */
     HostedTask(Node node, TaskId id, Map<String, String> settings, TaskCounters counters) {
         this.node = node;
         this.id = id;
@@ -56,7 +59,7 @@ final class HostedTask {
         return id;
     }
 
-    /** Null as long as it has not been made. */
+    /** Returns null until the task has been created. */
     TaskRunner runner() {
         return runner;
     }
@@ -82,7 +85,7 @@ final class HostedTask {
         return ended;
     }
 
-    /** Does what its connector is to be. Where it cannot be made yet, the next call tries again. */
+    /** Applies the connector's target state. If the task cannot be created yet, the next call retries. */
     void follow(Stored connector) {
         boolean pauses = connector.target() == TargetState.PAUSED;
         if (runner != null) {
@@ -90,7 +93,7 @@ final class HostedTask {
                 runner.pause(pauses);
             }
         } else if (pauses) {
-            // As long as it is paused it must not even reach for what it connects to.
+            // A paused task must not even connect to its external system.
             become(RunState.PAUSED, "");
         } else {
             try {
@@ -107,14 +110,15 @@ final class HostedTask {
         if (before.state() != state || !before.trace().equals(trace)) {
             waits = status(state, trace);
             if (state == RunState.FAILED) {
-                LOG.warn("task {} cannot start; it is tried again: {}", id, Traces.reason(trace));
+                LOG.warn("task {} cannot start, will retry: {}", id, Traces.reason(trace));
             }
             changed(waits);
         }
     }
 
     /**
-     * Tells again how the task is, if something else was said last: a node that was cut off, and comes back, ends what it did and tells so after this one has begun.
+     * Publishes the status again if the status topic has a different one. A partitioned node that comes back stops its
+     * old tasks and may publish that after this node has started them.
      */
     void tellUnlessTold() {
         TaskRunner.Status now = status();
@@ -131,7 +135,7 @@ final class HostedTask {
         String className = String.valueOf(values.get(ConnectorConfig.CONNECTOR_CLASS));
         Optional<Catalog.Entry> entry = node.catalog().find(Validation.CONNECTORS, className, VersionRequirement.of(values.get(ConnectorConfig.CONNECTOR_VERSION)));
         if (entry.isEmpty()) {
-            // Perhaps it is only being started.
+            // The plugin may still be starting.
             become(RunState.UNASSIGNED, "waiting for the plugin of " + className + "; install it, or correct connector.class");
             return;
         }
@@ -155,7 +159,7 @@ final class HostedTask {
         }
     }
 
-    /** Blocks until it has stopped. */
+    /** Blocks until the task has stopped. */
     void stop() throws InterruptedException {
         ending = true;
         TaskRunner stopped = runner;
@@ -165,11 +169,11 @@ final class HostedTask {
         ended = true;
     }
 
-    /** As {@link #stop}, in the background. @param then to be called when it has ended */
+    /** Runs {@link #stop} in the background, then the callback. */
     void end(Runnable then) {
         if (!ending) {
             ending = true;
-            Thread.ofVirtual().name("connect-ends-" + id).start(() -> {
+            Thread.ofVirtual().name("connect-stop-" + id).start(() -> {
                 try {
                     stop();
                 } catch (InterruptedException e) {

@@ -4,7 +4,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a connector's operations one at a time; one in the background is left out if the connector was started or stopped meanwhile. */
+/** Runs a connector's operations one at a time. Skips a background one if the connector started or stopped since. */
 final class Operations {
 
     private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
@@ -27,7 +27,7 @@ final class Operations {
         this.connector = connector;
     }
 
-    /** An operation may run others as parts of itself. */
+    /** Runs the operation under the lock. Operations may be nested. */
     void serially(Operation what) throws InterruptedException {
         call(() -> {
             what.run();
@@ -44,21 +44,21 @@ final class Operations {
         }
     }
 
-    /** What is in the background is left out from now on. To be called by an operation. */
+    /** Invalidates pending background operations. Call only from an operation. */
     void nextGeneration() {
         generation++;
     }
 
-    /** To be called by an operation. */
+    /** Call only from an operation. */
     long generation() {
         return generation;
     }
 
     /**
-     * Returns at once.
+     * Returns immediately.
      *
-     * @param of     the step is left out if there is another generation by then
-     * @param before what to wait for; keeps no other operation out
+     * @param expectedGeneration the step is skipped if the generation has changed by then
+     * @param before             runs first, without the lock; used for waiting
      */
     void inBackground(String what, long of, Operation step, Operation before) {
         Thread.ofVirtual().name("connect-" + what + "-" + connector).start(() -> {
@@ -72,7 +72,7 @@ final class Operations {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException | LinkageError e) {
-                LOG.error("connector {} {} in vain", connector, what, e);
+                LOG.error("connector {}: background operation '{}' failed", connector, what, e);
             }
         });
     }

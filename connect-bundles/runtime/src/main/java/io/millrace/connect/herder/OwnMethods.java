@@ -16,17 +16,17 @@ import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * What a connector's class can do that Kafka Connect has no call for. It is in public methods that are looked for by their names and take maps: a class that has
- * them needs nothing of ours and runs elsewhere, too, where nobody calls them.
+ * Calls optional connector methods that are not part of the Kafka Connect API. They are public, found by name and take
+ * maps. A class that has them needs no Millrace dependency and also runs in Kafka Connect, which never calls them.
  */
 final class OwnMethods {
 
     private OwnMethods() {}
 
-    /** A connector's class with its configuration, in which variables have their values. */
+    /** A connector class and its configuration with resolved variables. */
     record Target(Catalog.Entry entry, Map<String, String> config) {}
 
-    /** @return empty if its plugin is not here */
+    /** @return empty if the connector's plugin is not installed */
     static Optional<Target> find(HostedConnector connector, Node node) {
         Map<String, String> config = node.settings().rules().defaults().applied(node.variables().resolve(connector.config()).values());
         return node.catalog().find(Validation.CONNECTORS, String.valueOf(config.get(ConnectorConfig.CONNECTOR_CLASS)),
@@ -34,9 +34,9 @@ final class OwnMethods {
     }
 
     /**
-     * Calls a method of a new object of the class.
+     * Calls a method on a new instance of the class.
      *
-     * @param what names the thread
+     * @param threadName the name of the calling thread
      * @return empty if the class has no such method, or if it returned null
      */
     static Optional<Object> call(String what, Provided provided, Duration limit, String name, Map<?, ?>... arguments) throws InterruptedException {

@@ -8,10 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a connector's class looks after while its connector is stopped or paused, such as what others keep for it meanwhile:
- * {@code public AutoCloseable connectorRests(Map<String, String> config)}, which returns at once; what it returns is closed when the connector starts or goes.
+ * A hook that runs while a connector is paused or stopped, for example to monitor its external resources:
+ * {@code public AutoCloseable connectorRests(Map<String, String> config)}. The method must return immediately. Its
+ * result is closed when the connector starts or is deleted.
  *
- * @param provided null if there is nothing
+ * @param provided null if there is no hook
  */
 record Resting(Provided provided, AutoCloseable work) {
 
@@ -20,19 +21,19 @@ record Resting(Provided provided, AutoCloseable work) {
     private static final Logger LOG = LoggerFactory.getLogger(Resting.class);
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    /** What fails in it is logged: nothing depends on it. */
+    /** Starts the hook. Failures are only logged, because nothing depends on it. */
     static Resting of(HostedConnector connector, Node node) throws InterruptedException {
         try {
             Optional<OwnMethods.Target> target = OwnMethods.find(connector, node);
             if (target.isPresent()) {
                 Provided provided = target.get().entry().provided();
-                Optional<Object> work = OwnMethods.call("rest-" + connector.name(), provided, LIMIT, "connectorRests", target.get().config());
+                Optional<Object> work = OwnMethods.call("pause-hook-" + connector.name(), provided, LIMIT, "connectorRests", target.get().config());
                 if (work.isPresent() && work.get() instanceof AutoCloseable closeable) {
                     return new Resting(provided, closeable);
                 }
             }
         } catch (RuntimeException e) {
-            LOG.warn("connector {} rests, and nobody looks after what is kept for it: {}", connector.name(), Traces.brief(e));
+            LOG.warn("connector {} is paused or stopped, and monitoring of its external resources failed to start: {}", connector.name(), Traces.brief(e));
         }
         return NONE;
     }
@@ -42,12 +43,12 @@ record Resting(Provided provided, AutoCloseable work) {
             return;
         }
         try {
-            Isolated.call("wake-" + connector, provided.loader(), LIMIT, () -> {
+            Isolated.call("close-pause-hook-" + connector, provided.loader(), LIMIT, () -> {
                 work.close();
                 return null;
             });
         } catch (RuntimeException e) {
-            LOG.warn("connector {}: what its plugin did while it rested does not end: {}", connector, e.toString());
+            LOG.warn("connector {}: monitoring of its external resources failed to stop: {}", connector, e.toString());
         }
     }
 }

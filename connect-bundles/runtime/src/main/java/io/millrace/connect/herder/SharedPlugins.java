@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hosts plugins where nodes share the tasks: this node's tasks move from one version to another, and with them the connectors' objects if they are here. */
+/**
+ * The plugin host for nodes that share tasks. An update moves this node's tasks to the new version, and also the
+ * connector instances if they run on this node.
+ */
 public final class SharedPlugins implements PluginHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedPlugins.class);
@@ -25,7 +28,7 @@ public final class SharedPlugins implements PluginHost {
     private final Supplier<Herder> herder;
     private final long watchedMs;
 
-    /** @param herder null as long as another node has the connectors' objects */
+    /** @param herder supplies null while another node runs the connector instances */
     public SharedPlugins(Node node, TaskHost host, Supplier<Herder> herder, Duration watched) {
         this.node = node;
         this.host = host;
@@ -62,9 +65,9 @@ public final class SharedPlugins implements PluginHost {
             Set<TaskId> moved = move(current, candidate);
             Optional<String> problem = awaitHealth(moved);
             if (problem.isPresent()) {
-                LOG.warn("{} is not healthy and goes: {}", candidate, problem.get());
+                LOG.warn("{} is unhealthy, rolling back: {}", candidate, problem.get());
                 move(candidate, current);
-                throw new PluginException(candidate + ": " + problem.get() + "; " + current + " runs again");
+                throw new PluginException(candidate + ": " + problem.get() + "; rolled back to " + current);
             }
             LOG.info("{} task(s) handed over from {} to {}", moved.size(), current, candidate);
         } catch (InterruptedException e) {
@@ -85,7 +88,7 @@ public final class SharedPlugins implements PluginHost {
         return moved;
     }
 
-    /** @return what is wrong, or empty when all are well that are still here */
+    /** @return the problem, or empty if all moved tasks that are still on this node are healthy */
     private Optional<String> awaitHealth(Set<TaskId> moved) throws InterruptedException {
         long began = System.currentTimeMillis();
         long wellSince = -1;
@@ -102,7 +105,7 @@ public final class SharedPlugins implements PluginHost {
                 return Optional.empty();
             }
             if (!well && now - began >= HEALTHY_WITHIN_MS) {
-                return Optional.of("its tasks do not run after " + HEALTHY_WITHIN_MS + " ms");
+                return Optional.of("its tasks are not running after " + HEALTHY_WITHIN_MS + " ms");
             }
             Thread.sleep(LOOK_MS);
         }
@@ -114,7 +117,7 @@ public final class SharedPlugins implements PluginHost {
         List<HostedConnector> orphans = leading == null ? List.of() : leading.using(plugin);
         try {
             Herder.together(orphans, HostedConnector::stop);
-            // What is begun again finds no class any more, and says in its status what it waits for.
+            // Restarted tasks no longer find their class and report in their status which plugin they are waiting for.
             host.without(plugin, () -> node.catalog().remove(plugin));
             Herder.together(orphans, HostedConnector::start);
         } catch (InterruptedException e) {

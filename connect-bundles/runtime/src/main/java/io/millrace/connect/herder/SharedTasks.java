@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The tasks of a connector that nodes of a group do side by side: what is stored of them is what they do, and what they write of themselves is how they are. */
+/**
+ * A connector's tasks when they are spread over a group of nodes. The config topic defines what they run, and the
+ * status topic reports their state.
+ */
 final class SharedTasks implements Tasks {
 
-    /** A node that died says nothing any more. */
+    /** Bounds the wait, because a dead node never reports that its tasks have stopped. */
     private static final Duration END_LIMIT = Duration.ofSeconds(8);
     private static final long LOOK_MS = 20;
     private static final TaskCounters.Snapshot UNKNOWN = new TaskCounters().snapshot();
@@ -21,7 +24,7 @@ final class SharedTasks implements Tasks {
     private final ConnectorConfigs configs;
     private final TaskHost host;
     private final String connector;
-    /** Of the connector's operations. */
+    /** Accessed only by the connector's operations. */
     private boolean renews;
 
     SharedTasks(Node node, ConnectorConfigs configs, TaskHost host, String connector) {
@@ -70,7 +73,7 @@ final class SharedTasks implements Tasks {
 
     @Override
     public void start(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown, boolean paused) throws InterruptedException {
-        // Throws if the connector asks for what it cannot have.
+        // Throws if the connector requires something that is not available.
         instance.taskOptions();
         configs.putTasksAnew(connector, mayBeShown);
         node.statuses().tasks(connector, mayBeShown.size());
@@ -83,7 +86,7 @@ final class SharedTasks implements Tasks {
         renews = true;
     }
 
-    /** Whoever does a task sees what its connector is to be. */
+    /** The node that runs a task reads the connector's target state itself. */
     @Override
     public void pause(boolean paused) {
         host.look();
@@ -98,7 +101,7 @@ final class SharedTasks implements Tasks {
         return true;
     }
 
-    /** They go on, whoever leads the group, unless there are to be none: then it is waited for those that end them. */
+    /** Tasks keep running across a change of leader. Only if they were removed does this wait for them to stop. */
     @Override
     public void stop() throws InterruptedException {
         host.look();

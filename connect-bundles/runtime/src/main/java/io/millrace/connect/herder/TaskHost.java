@@ -26,31 +26,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the tasks that this node is given of a group's, whichever node has their connectors' objects. What there is to do is what is stored; so the node that
- * leads the group knows it as soon as it leads.
+ * Runs the tasks that the group assigns to this node, regardless of which node runs their connector instances. The set
+ * of tasks comes from the config topic, so a new group leader knows it immediately.
  */
 public final class TaskHost implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TaskHost.class);
-    /** What could not be made is tried again then. */
+    /** The retry interval for tasks that could not be created. */
     private static final long LOOK_AGAIN_SECONDS = 5;
-    /** Kind of the values by which nodes ask for the restart of a task, wherever it is. */
+    /** The kind of shared value with which a node requests the restart of a task on any node. */
     private static final String RESTARTS = "restarts";
 
     private final Node node;
     private final ConnectorConfigs configs;
     private final Cluster cluster;
     private final SharedWork work;
-    /** Of the looking thread: the restarts that it knows of, by {@code CONNECTOR/NUMBER}; null as long as the node is alone. */
+    /** Known restart requests by {@code CONNECTOR/NUMBER}; null on a single node. Only for the reconciler thread. */
     private Map<String, byte[]> restarts;
     private final Map<Part, HostedTask> tasks = new ConcurrentHashMap<>();
     private final Map<TaskId, TaskCounters> counters = new ConcurrentHashMap<>();
     private final Semaphore changes = new Semaphore(1);
     private final Thread looking = Thread.ofPlatform().daemon().name("connect-tasks").unstarted(this::run);
-    private final Thread following = Thread.ofPlatform().daemon().name("connect-reads-configs").unstarted(this::follow);
+    private final Thread following = Thread.ofPlatform().daemon().name("connect-config-reader").unstarted(this::follow);
     private volatile boolean closing;
 
-    /** @param cluster whose nodes share the tasks by {@code work} */
+    /** @param cluster the cluster whose nodes share the tasks through {@code work} */
     public TaskHost(Node node, ConnectorConfigs configs, Cluster cluster, SharedWork work) {
         this.node = node;
         this.configs = configs;
@@ -63,7 +63,7 @@ public final class TaskHost implements AutoCloseable {
         following.start();
     }
 
-    /** Something may have changed. */
+    /** Schedules a reconciliation, because something may have changed. */
     public void look() {
         changes.release();
     }
@@ -77,7 +77,7 @@ public final class TaskHost implements AutoCloseable {
             }
         } catch (InterruptedException | RuntimeException e) {
             if (!closing) {
-                LOG.error("connectors' configurations are not read any more; start this node again: {}", e.toString());
+                LOG.error("stopped reading connector configurations; restart this node: {}", e.toString());
             }
         }
     }
@@ -100,11 +100,11 @@ public final class TaskHost implements AutoCloseable {
         try {
             adjust();
         } catch (RuntimeException e) {
-            LOG.error("this node's tasks are not as they are to be; it is tried again", e);
+            LOG.error("cannot apply this node's task assignment, will retry", e);
         }
     }
 
-    /** Held while a plugin is replaced: nothing is begun meanwhile. */
+    /** The monitor is also held while a plugin is replaced, so no task starts during the replacement. */
     private synchronized void adjust() {
         Map<String, TaskSet> sets = configs.wanted();
         work.plan(parts(sets));
@@ -128,8 +128,8 @@ public final class TaskHost implements AutoCloseable {
         work.does(Set.copyOf(tasks.keySet()));
         Set<TaskId> now = ids();
         if (!now.equals(before)) {
-            LOG.info("{} task(s) are on this node", now.size());
-            LOG.debug("they are {}", now);
+            LOG.info("{} task(s) assigned to this node", now.size());
+            LOG.debug("assigned tasks: {}", now);
         }
     }
 
@@ -152,12 +152,12 @@ public final class TaskHost implements AutoCloseable {
         return new HostedTask(node, id, settings, counters.computeIfAbsent(id, _ -> new TaskCounters()));
     }
 
-    /** Tasks whose restart somebody has asked for since. */
+    /** Returns the tasks whose restart was requested since the last call. */
     private Set<String> asked() {
         Map<String, byte[]> known = restarts;
         restarts = cluster.isShared() ? cluster.values(RESTARTS) : null;
         if (known == null || restarts == null) {
-            // What was asked for before this node knew of it has been done.
+            // Requests from before the first read have already been handled.
             return Set.of();
         }
         Set<String> news = new HashSet<>(restarts.keySet());
@@ -169,7 +169,7 @@ public final class TaskHost implements AutoCloseable {
         return connector + "/" + number;
     }
 
-    /** Tasks that have been made, whatever has become of them. */
+    /** Returns the tasks that have been created, in any state. */
     List<HostedTask> running() {
         return tasks.values().stream().filter(task -> task.runner() != null).toList();
     }
@@ -178,24 +178,24 @@ public final class TaskHost implements AutoCloseable {
         return tasks.keySet().stream().anyMatch(part -> part.work().equals(connector));
     }
 
-    /** In the order of their numbers. */
+    /** Returns the runners ordered by task number. */
     List<TaskRunner> runners(String connector) {
         return tasks.entrySet().stream().filter(each -> each.getKey().work().equals(connector) && each.getValue().runner() != null)
                 .sorted(Comparator.comparingInt(each -> each.getKey().number())).map(each -> each.getValue().runner()).toList();
     }
 
-    /** Empty if the task is not on this node. */
+    /** Returns empty if the task is not on this node. */
     Optional<TaskRunner.Status> status(String connector, int number) {
         return tasks.entrySet().stream().filter(each -> each.getKey().work().equals(connector) && each.getKey().number() == number && !each.getValue().isEnding())
                 .findAny().map(each -> each.getValue().status());
     }
 
-    /** The highest number of a task of the connector that this process had, or -1. */
+    /** Returns the highest task number of the connector that this process has run, or -1. */
     int highest(String connector) {
         return counters.keySet().stream().filter(id -> id.connector().equals(connector)).mapToInt(TaskId::task).max().orElse(-1);
     }
 
-    /** Begins it anew, wherever it is. */
+    /** Restarts the task on whichever node runs it. */
     void restart(String connector, int number) {
         if (!endHere(connector, number) && cluster.isShared()) {
             cluster.put(RESTARTS, key(connector, number), Long.toString(System.currentTimeMillis()).getBytes(StandardCharsets.US_ASCII));
@@ -209,7 +209,7 @@ public final class TaskHost implements AutoCloseable {
         return !found.isEmpty();
     }
 
-    /** Stops the tasks that use the plugin, and begins them again when the step is done. @return which */
+    /** Stops the tasks that use the plugin, runs the step, and restarts them. Returns their ids. */
     synchronized Set<TaskId> without(Plugin plugin, Runnable step) throws InterruptedException {
         Set<TaskId> stopped = stop(task -> task.uses(plugin));
         step.run();
@@ -233,7 +233,7 @@ public final class TaskHost implements AutoCloseable {
         return Set.copyOf(stopping.keySet());
     }
 
-    /** On return no task runs here, and the group knows. */
+    /** Returns when all tasks on this node have stopped and the group has been notified. */
     @Override
     public void close() throws InterruptedException {
         closing = true;

@@ -4,42 +4,42 @@ import io.millrace.connect.task.TaskId;
 import java.util.List;
 import java.util.Map;
 
-/** The tasks of a connector, seen by that connector. Changed by its operations, read by anybody. */
+/** A connector's view of its tasks. Modified only by the connector's operations; readable from any thread. */
 interface Tasks {
 
-    /** Those in this process, as of now; another start makes others. */
+    /** Returns the current runners in this process. Each start creates new ones. */
     List<TaskRunner> runners();
 
-    /** Of all, wherever they run. */
+    /** Returns the statuses of all tasks, on any node. */
     List<TaskRunner.Status> statuses();
 
-    /** Their settings with variables, as they may be shown; also while they are being started anew. */
+    /** Returns the task configurations with unresolved variables, safe to display. Also valid during a restart. */
     List<Map<String, String>> shown();
 
-    /** All that there are or were, as far as this process knows. */
+    /** Returns all current and former tasks that this process knows of. */
     List<TaskId> former();
 
-    /** There are these tasks, which do not run and are not made until the connector is resumed. */
+    /** Registers these tasks without creating them until the connector is resumed. */
     void park(List<Map<String, String>> settings);
 
     /**
-     * Whether the tasks there are, if there are any, are those that the instance would have with these settings.
+     * Returns whether the existing tasks, if any, match those that the instance would have with these settings.
      *
-     * @param mayBeShown the settings, with variables
+     * @param displaySettings the settings with unresolved variables
      */
     boolean serve(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown);
 
-    /** Stores what the tasks are to be, and has them run in place of the former ones. */
+    /** Stores the task configurations and replaces the running tasks. */
     void start(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown, boolean paused) throws InterruptedException;
 
-    /** The next start is to make them anew even if nothing has changed. */
+    /** Makes the next start recreate the tasks even if nothing has changed. */
     void renew();
 
     void pause(boolean paused);
 
-    /** @return whether there is such a task */
+    /** @return whether the task exists */
     boolean restart(int number, boolean paused) throws InterruptedException;
 
-    /** Returns when those that belong to this process alone have stopped. */
+    /** Returns when the tasks that belong only to this process have stopped. */
     void stop() throws InterruptedException;
 }

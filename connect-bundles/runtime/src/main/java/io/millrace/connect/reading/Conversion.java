@@ -30,10 +30,13 @@ import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.storage.Converter;
 
-/** Between a plugin's converter and JSON, through Connect's data. For one thread, whose context class loader is the plugin's. */
+/**
+ * Converts between a plugin converter's format and JSON, by way of Connect data. For use by one thread, whose context
+ * class loader is the plugin's.
+ */
 final class Conversion implements AutoCloseable {
 
-    /** The rest is told that there was no time for it. */
+    /** Records that are not converted by then get a timeout error. */
     private static final Duration LIMIT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
@@ -57,7 +60,7 @@ final class Conversion implements AutoCloseable {
         long end = System.nanoTime() + LIMIT.toNanos();
         List<Reading> readings = new ArrayList<>();
         for (Content content : contents) {
-            readings.add(System.nanoTime() > end ? new Reading(null, "there was no time left for it") : read(topic, content));
+            readings.add(System.nanoTime() > end ? new Reading(null, "the conversion timed out before this record") : read(topic, content));
         }
         return readings;
     }
@@ -65,7 +68,7 @@ final class Conversion implements AutoCloseable {
     private Reading read(String topic, Content content) {
         try {
             SchemaAndValue data = converter.toConnectData(topic, headers(content), content.bytes());
-            // Avro's own class of texts, which converters leave where they give no schema.
+            // Converters that return no schema may return Avro's own string class.
             Object value = data.schema() == null && data.value() instanceof CharSequence text ? text.toString() : data.value();
             return new Reading(plain.fromConnectData(topic, data.schema(), value), "");
         } catch (RuntimeException | LinkageError failed) {
@@ -73,7 +76,7 @@ final class Conversion implements AutoCloseable {
         }
     }
 
-    /** Up to the first that cannot be written; each is like the one before it. */
+    /** Converts records up to the first that fails. Each one takes the schema of the one before it. */
     List<Writing> write(String topic, List<byte[]> json, Content like) {
         List<Writing> writings = new ArrayList<>();
         Content last = like;
@@ -90,14 +93,14 @@ final class Conversion implements AutoCloseable {
         return writings;
     }
 
-    /** @param example whose schema it gets, unless it brings one */
+    /** @param example supplies the schema, unless the JSON includes one */
     Content write(String topic, byte[] json, Content example) {
         try {
             JsonNode given = JSON.readTree(json);
             Content like = bringsSchema(given) && !has(example, topic, "payload") ? null : example;
             if (like == null && !(given.has("schema") && given.has("payload"))) {
                 throw new IllegalArgumentException("no record of " + topic
-                        + " has a schema that this one could get; write {\"schema\": ..., \"payload\": ...}, as Kafka's JsonConverter has it");
+                        + " has a schema that can be reused; write {\"schema\": ..., \"payload\": ...}, the format of Kafka's JsonConverter");
             }
             SchemaAndValue data = withSchema.toConnectData(topic, like == null ? json : enveloped(topic, given, like));
             if (like != null) {
@@ -109,7 +112,7 @@ final class Conversion implements AutoCloseable {
             headers.forEach(header -> added.put(header.key(), header.value()));
             return new Content(bytes, added);
         } catch (IOException noJson) {
-            throw new IllegalArgumentException("this is no JSON: " + noJson.getMessage().lines().findFirst().orElse(""));
+            throw new IllegalArgumentException("invalid JSON: " + noJson.getMessage().lines().findFirst().orElse(""));
         } catch (RuntimeException | LinkageError failed) {
             throw new IllegalArgumentException(reason(failed));
         }
@@ -133,12 +136,15 @@ final class Conversion implements AutoCloseable {
         return JSON.writeValueAsBytes(envelope.set("payload", fitted(old.schema(), given, "")));
     }
 
-    /** Kafka's converter leaves out what the schema does not have, does not say which field it misses, and takes 9.5 for no price with two decimals. */
+    /**
+     * Validates the value against the schema and scales decimals. Kafka's converter silently drops unknown fields, does
+     * not name a missing field, and rejects 9.5 for a decimal with scale 2.
+     */
     private static JsonNode fitted(Schema schema, JsonNode given, String at) {
         if (Decimal.LOGICAL_NAME.equals(schema.name()) && given.isNumber()) {
             int scale = Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD));
             if (given.decimalValue().stripTrailingZeros().scale() > scale) {
-                throw new IllegalArgumentException(name(at) + " has at most " + scale + " decimals, not those of " + given);
+                throw new IllegalArgumentException(name(at) + " allows at most " + scale + " decimal places, but is " + given);
             }
             return DecimalNode.valueOf(given.decimalValue().setScale(scale));
         } else if (schema.type() == Schema.Type.ARRAY && given.isArray()) {
@@ -152,25 +158,25 @@ final class Conversion implements AutoCloseable {
         for (Map.Entry<String, JsonNode> one : given.properties()) {
             Field field = schema.field(one.getKey());
             if (field == null) {
-                throw new IllegalArgumentException("the schema has no field " + at + one.getKey() + "; there are "
+                throw new IllegalArgumentException("the schema has no field " + at + one.getKey() + "; its fields are "
                         + schema.fields().stream().map(Field::name).collect(Collectors.joining(", ")));
             }
             fields.set(one.getKey(), fitted(field.schema(), one.getValue(), at + one.getKey() + "."));
         }
         for (Field field : schema.fields()) {
             if (!given.hasNonNull(field.name()) && !field.schema().isOptional()) {
-                throw new IllegalArgumentException(at + field.name() + " must be given");
+                throw new IllegalArgumentException(at + field.name() + " is required");
             }
         }
         return fields;
     }
 
-    /** @param at empty, or with a dot at its end */
+    /** @param path empty, or ending in a dot */
     private static String name(String at) {
         return at.isEmpty() ? "the value" : at.substring(0, at.length() - 1);
     }
 
-    /** Kafka's converter makes 0 of a word where a number belongs. */
+    /** Rejects values that the conversion changed: Kafka's converter turns a string in a numeric field into 0. */
     private static void compare(JsonNode given, JsonNode taken, String at) {
         if (given.isObject() && taken.isObject()) {
             given.properties().forEach(field -> compare(field.getValue(), taken.path(field.getKey()), at + field.getKey() + "."));
@@ -179,11 +185,11 @@ final class Conversion implements AutoCloseable {
                 compare(given.get(i), taken.get(i), at + i + ".");
             }
         } else if (!(given.isNumber() && taken.isNumber() ? isSame(given, taken) : given.equals(taken))) {
-            throw new IllegalArgumentException(name(at) + " cannot be " + given + "; by the schema it would be " + taken);
+            throw new IllegalArgumentException(name(at) + " cannot be " + given + "; the schema would convert it to " + taken);
         }
     }
 
-    /** A float has fewer digits than one writes. */
+    /** Tolerates rounding, because a float may have fewer digits than the input. */
     private static boolean isSame(JsonNode given, JsonNode taken) {
         return given.decimalValue().compareTo(taken.decimalValue()) == 0 || taken.isFloatingPointNumber() && given.floatValue() == taken.floatValue();
     }
@@ -193,7 +199,7 @@ final class Conversion implements AutoCloseable {
                 .toList());
     }
 
-    /** What happened, and why at bottom. */
+    /** Returns the failure's message followed by that of its root cause. */
     static String reason(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {

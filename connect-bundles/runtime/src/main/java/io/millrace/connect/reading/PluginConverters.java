@@ -23,10 +23,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 
-/** Finds converters in the catalog and their settings in what connectors and the node have. */
+/** Finds converters in the catalog, and their settings in the configurations of the connectors and the node. */
 public final class PluginConverters implements RecordConverters {
 
-    /** A registry that does not answer must not hold a page up for long. */
+    /** An unresponsive schema registry must not block a page for long. */
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Set<Kind> CONVERTERS = EnumSet.of(Kind.CONVERTER);
 
@@ -37,8 +37,8 @@ public final class PluginConverters implements RecordConverters {
     private final Function<String, Set<String>> topics;
 
     /**
-     * @param connectors configurations by name, with variables
-     * @param topics     that a connector has used
+     * @param connectors configurations by connector name, with unresolved variables
+     * @param topics     the topics that a connector has used
      */
     public PluginConverters(Catalog catalog, Variables variables, NodeDefaults defaults, Supplier<Map<String, Map<String, String>>> connectors,
             Function<String, Set<String>> topics) {
@@ -92,7 +92,7 @@ public final class PluginConverters implements RecordConverters {
         return catalog.find(CONVERTERS, choice.name(), VersionRequirement.of(choice.settings().get(ConnectorConfig.PLUGIN_VERSION))).map(Catalog.Entry::provided);
     }
 
-    /** What reads values of one topic has the registry's address for those of another, too. */
+    /** Reuses the settings of any other use of the converter, because they include the schema registry's URL. */
     @Override
     public Choice named(String name, Part part) {
         Part other = part == Part.KEY ? Part.VALUE : Part.KEY;
@@ -124,7 +124,7 @@ public final class PluginConverters implements RecordConverters {
         try {
             return Isolated.call(by.name(), provided(by).loader(), LIMIT, call);
         } catch (KafkaException | Catalog.LookupException failed) {
-            // Only its text: the exception may be the plugin's, and would keep it in memory.
+            // Keep only the message: the exception's class may belong to the plugin and would keep it in memory.
             throw new IllegalArgumentException(Conversion.reason(failed));
         }
     }
@@ -138,6 +138,6 @@ public final class PluginConverters implements RecordConverters {
     }
 
     private Provided provided(Choice by) {
-        return find(by).orElseThrow(() -> new IllegalArgumentException("there is no converter " + by.name() + "; install its plugin or correct the name"));
+        return find(by).orElseThrow(() -> new IllegalArgumentException("converter " + by.name() + " was not found; install its plugin or correct the name"));
     }
 }

@@ -1,2 +1,2 @@
-/** Keys and values of records as people read and write them, by the converters that connectors have. */
+/** Converts record keys and values to and from readable JSON with the connectors' converters. */
 package io.millrace.connect.reading;

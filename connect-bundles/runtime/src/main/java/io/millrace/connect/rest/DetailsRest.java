@@ -7,7 +7,7 @@ import io.millrace.connect.herder.Herder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** {@code /connectors/NAME/details} and {@code /connectors/NAME/signals}: what a connector's class tells, and what it can be asked to do. */
+/** {@code /connectors/NAME/details} and {@code /connectors/NAME/signals}: connector-specific details and signals. */
 final class DetailsRest {
 
     private final ConnectorDetails details;

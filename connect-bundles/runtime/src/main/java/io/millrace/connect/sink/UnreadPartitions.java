@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A task that takes the place of a killed one gets that one's partitions, without a rebalance (KIP-345). Topics and partitions that came in between are no news to its
- * consumer, so nobody would ever read them. This looks for such partitions once, and has the group rebalance if there are any. For the task's thread.
+ * Checks once for partitions that no task is assigned, and forces a rebalance if there are any. A task that replaces a
+ * killed one inherits its partitions without a rebalance (static membership, KIP-345). Its consumer does not see topics
+ * and partitions created in between as a change, so they would never be read. For use by the task's thread.
  */
 final class UnreadPartitions implements AutoCloseable {
 
@@ -30,7 +31,7 @@ final class UnreadPartitions implements AutoCloseable {
 
     private final TaskSetup setup;
     private final Set<TopicPartition> unread = new HashSet<>();
-    /** Both are null unless the group is asked what the other tasks have. */
+    /** Both are null unless the other tasks' assignments are being fetched. */
     private Admin admin;
     private KafkaFuture<ConsumerGroupDescription> group;
     private boolean done;
@@ -39,7 +40,7 @@ final class UnreadPartitions implements AutoCloseable {
         this.setup = setup;
     }
 
-    /** After each poll of a consumer that has been given its partitions. Does not wait for the group's answer. */
+    /** Called after each poll once the consumer has its assignment. Does not wait for the group description. */
     void look(Consumer<byte[], byte[]> consumer) throws InterruptedException {
         if (done) {
             return;
@@ -49,17 +50,17 @@ final class UnreadPartitions implements AutoCloseable {
                 ask(consumer);
             } else if (group.isDone()) {
                 group.get().members().forEach(member -> unread.removeAll(member.assignment().topicPartitions()));
-                // In any other state they are being divided anew already.
+                // In any other state a rebalance is already in progress.
                 if (!unread.isEmpty() && group.get().groupState() == GroupState.STABLE) {
-                    consumer.enforceRebalance("no task has some of the partitions");
+                    consumer.enforceRebalance("some partitions are not assigned to any task");
                 }
                 close();
             }
         } catch (WakeupException stopping) {
             close();
         } catch (ExecutionException | KafkaException unknown) {
-            LOG.debug("task {} cannot tell whether all partitions are read", setup.id(), unknown);
-            consumer.enforceRebalance("it is unknown whether all partitions have a task");
+            LOG.debug("task {} cannot check whether all partitions are assigned", setup.id(), unknown);
+            consumer.enforceRebalance("cannot check whether all partitions are assigned");
             close();
         }
     }
@@ -71,7 +72,7 @@ final class UnreadPartitions implements AutoCloseable {
         unread.removeAll(consumer.assignment());
         done = unread.isEmpty();
         if (!done) {
-            // The consumer's cluster, and its login.
+            // Use the consumer's cluster and credentials.
             Map<String, Object> settings = SinkGroup.settings(setup);
             settings.keySet().retainAll(AdminClientConfig.configNames());
             admin = setup.clients().admin("connector-partitions-" + setup.id(), settings);

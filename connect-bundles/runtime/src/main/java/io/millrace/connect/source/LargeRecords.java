@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets records through that exceed Kafka's default limit of 1 MiB, for task classes with {@code public static int largestRecordBytes()}: the size of a database row
- * is not the connector's choice. A topic's limit is raised when the first such record comes, unless somebody has set it. For one thread.
+ * Allows records above Kafka's default limit of 1 MiB for task classes that declare
+ * {@code public static int largestRecordBytes()}, because a connector cannot choose the size of a database row. A
+ * topic's limit is raised at the first such record, unless it was set explicitly. Not thread-safe.
  */
 final class LargeRecords {
 
@@ -48,11 +49,11 @@ final class LargeRecords {
         } catch (NoSuchMethodException | NoClassDefFoundError _) {
             return 0;
         } catch (ReflectiveOperationException | RuntimeException e) {
-            throw new ConnectException(task.getName() + " does not tell the size of its records; the method must be: public static int largestRecordBytes()", e);
+            throw new ConnectException(task.getName() + " does not report its maximum record size; the method must be: public static int largestRecordBytes()", e);
         }
     }
 
-    /** What to set when a record was rejected for its size. */
+    /** Returns the settings to raise when a record was rejected as too large. */
     static String advice(String topic) {
         return "; raise producer.override.max.request.size and producer.override.buffer.memory of the connector, and " + TOPIC_LIMIT + " of topic " + topic;
     }

@@ -4,11 +4,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What files said of a connector when they were taken over. Each node has files of its own: one counts where it is another than the last one of that node, so
- * that nodes with different files do not undo each other's, and what was changed since by other means, whenever connectors move.
+ * The digests of a connector's files at the time they were applied. Each node has its own files, and a file is applied
+ * only if it differs from the last one of that node. Otherwise, whenever connectors moved, nodes with different files
+ * would undo each other's configuration and any change made by other means.
  *
- * @param last   of whichever node; empty if there was none
- * @param byNode by the node's id
+ * @param last   the digest applied last on any node; empty if there was none
+ * @param byNode the digests by node id
  */
 record FileDigests(String last, Map<String, String> byNode) {
 
@@ -17,7 +18,7 @@ record FileDigests(String last, Map<String, String> byNode) {
     private static final String LAST = "digest";
     private static final String BY_NODE = "nodes";
 
-    /** As it is stored; a node that was always alone has stored the last one only. */
+    /** Parses the stored form. A node that never had peers stored only the last digest. */
     static FileDigests of(Map<?, ?> stored) {
         Map<String, String> byNode = new TreeMap<>();
         if (stored.get(BY_NODE) instanceof Map<?, ?> nodes) {
@@ -30,7 +31,7 @@ record FileDigests(String last, Map<String, String> byNode) {
         return Map.of(LAST, last, BY_NODE, byNode);
     }
 
-    /** Whether the node's file is to be left alone. One that had none yet may have a copy of another node's. */
+    /** Whether the file was already applied. A node's first file may be a copy of another node's. */
     boolean knows(int node, String digest) {
         String own = byNode.get(Integer.toString(node));
         return own == null ? digest.equals(last) || byNode.containsValue(digest) : digest.equals(own);

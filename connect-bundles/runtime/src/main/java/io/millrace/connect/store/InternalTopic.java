@@ -3,11 +3,11 @@ package io.millrace.connect.store;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * A compacted topic that the runtime keeps something in.
+ * A compacted topic in which the runtime stores state.
  *
- * @param partitions if it is made; a topic of others may have another number
- * @param replicas   if it is made; -1 for the cluster's default
- * @param setting    the key that names it where the user does; empty for the platform's own on its own broker, which nobody else touches
+ * @param partitions the partition count at creation; an existing topic may have another
+ * @param replicas   the replication factor at creation; -1 for the cluster's default
+ * @param setting    the setting that names the topic; empty for the built-in broker's topics, which only Millrace uses
  */
 public record InternalTopic(String name, int partitions, short replicas, String setting) {
 
@@ -15,12 +15,12 @@ public record InternalTopic(String name, int partitions, short replicas, String 
         return new InternalTopic(name, 1, (short) -1, "");
     }
 
-    /** @param value null to delete */
+    /** @param value null for a tombstone */
     ProducerRecord<byte[], byte[]> record(byte[] key, byte[] value) {
         return new ProducerRecord<>(name, isForeign() ? null : 0, key, value);
     }
 
-    /** Whether others may have made it, or may use it for something else. */
+    /** Whether the topic is on an external cluster, where others may have created it or use it for something else. */
     public boolean isForeign() {
         return !setting.isEmpty();
     }

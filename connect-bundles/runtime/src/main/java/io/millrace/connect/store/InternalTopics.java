@@ -7,14 +7,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * Where a group of workers keeps what outlives them.
+ * The topics in which a group of workers persists its state.
  *
- * @param group what transactional ids of source tasks begin with: {@code GROUP-CONNECTOR-TASK}, as Kafka Connect has it (KIP-618), so that a task here and
- *              its former self on such a worker fence each other
+ * @param group the prefix of source tasks' transactional ids: {@code GROUP-CONNECTOR-TASK}, as in Kafka Connect
+ *              (KIP-618), so that a task here and its predecessor on a Kafka Connect worker fence each other
  */
 public record InternalTopics(InternalTopic configs, InternalTopic offsets, InternalTopic statuses, String group) {
 
-    /** On the platform's own broker. */
+    /** The topics on the built-in broker. */
     public static final InternalTopics OWN = new InternalTopics(InternalTopic.own("connect-configs"), InternalTopic.own("connect-offsets"),
             InternalTopic.own("connect-status"), "connect");
 
@@ -24,10 +24,10 @@ public record InternalTopics(InternalTopic configs, InternalTopic offsets, Inter
                 && Stream.of(configs, offsets, statuses).dropWhile(other -> !other.equals(topic)).map(InternalTopic::name).anyMatch(existing::contains);
     }
 
-    /** The record that stores an offset; to be sent by the task's producer. */
+    /** Returns the record that stores an offset, to be sent by the task's producer. */
     public ProducerRecord<byte[], byte[]> offset(String connector, Map<String, ?> partition, Map<String, ?> offset) {
         List<Object> key = List.of(connector, partition);
-        // Kafka Connect's workers find an offset by the bytes of its key, and have the fields as the connector's map gives them.
+        // Kafka Connect looks up an offset by its key's bytes, with the fields in the order of the connector's map.
         return offsets.record(offsets.isForeign() ? PlainJson.writeAsGiven(key) : PlainJson.write(key), offset == null ? null : PlainJson.write(offset));
     }
 }

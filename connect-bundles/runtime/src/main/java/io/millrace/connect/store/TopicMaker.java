@@ -24,7 +24,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** Makes internal topics that are not there, and sees whether those that are can serve. */
+/** Creates missing internal topics and validates existing ones. */
 final class TopicMaker {
 
     private static final int LIMIT_SECONDS = 30;
@@ -39,18 +39,18 @@ final class TopicMaker {
         this.topic = topic;
     }
 
-    /** @return how many partitions it has */
+    /** @return the topic's partition count */
     static int make(Admin admin, InternalTopic topic) {
         TopicMaker maker = new TopicMaker(admin, topic);
         try {
-            // Whoever may not create topics may still use one that is there.
+            // Look first: a user without the CREATE permission may still use an existing topic.
             int found = topic.isForeign() ? maker.find() : maker.findOwn();
             return found > 0 ? found : maker.create();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ConnectException("interrupted while making " + topic, e);
+            throw new ConnectException("interrupted while creating " + topic, e);
         } catch (TimeoutException e) {
-            throw new ConnectException(topic + " was not made within " + LIMIT_SECONDS + " s; is the broker well?", e);
+            throw new ConnectException(topic + " was not created within " + LIMIT_SECONDS + " s; check the broker's health", e);
         }
     }
 
@@ -58,7 +58,7 @@ final class TopicMaker {
         try {
             get(admin.createTopics(List.of(new NewTopic(topic.name(), topic.partitions(), topic.replicas()).configs(Map.of(POLICY, COMPACT)))).all());
             if (topic.isForeign()) {
-                // For the rights. A broker may hear of the topic a moment later; then whoever reads and writes says what is missing.
+                // Checks the ACLs. If the broker does not know the topic yet, readers and writers report them later.
                 find();
             }
             return topic.partitions();
@@ -68,10 +68,10 @@ final class TopicMaker {
                     return topic.isForeign() ? foundNow() : topic.partitions();
                 }
                 case AuthorizationException _ -> throw lacks("CREATE");
-                case InvalidReplicationFactorException few when topic.isForeign() -> throw new UnfitTopicException(topic + " cannot be made with "
-                        + topic.replicas() + " replica(s): " + few.getMessage() + "; set " + topic.setting().replace(".topic", ".replication.factor")
-                        + " to what the cluster has");
-                default -> throw new ConnectException(topic + " cannot be made: " + e.getCause(), e.getCause());
+                case InvalidReplicationFactorException few when topic.isForeign() -> throw new UnfitTopicException(topic + " cannot be created with replication factor "
+                        + topic.replicas() + ": " + few.getMessage() + "; set " + topic.setting().replace(".topic", ".replication.factor")
+                        + " to at most the number of brokers");
+                default -> throw new ConnectException(topic + " cannot be created: " + e.getCause(), e.getCause());
             }
         }
     }
@@ -85,7 +85,7 @@ final class TopicMaker {
             throw new ConnectException(topic + " cannot be looked up: " + e.getCause(), e.getCause());
         }
         if (InternalTopics.OWN.isLost(topic, existing)) {
-            throw new UnfitTopicException(topic + " has been deleted, and with it the state that connectors kept there; restore the data directory, or go on without"
+            throw new UnfitTopicException(topic + " has been deleted, including the connector state stored in it; restore the data directory, or continue without"
                     + " that state: millrace topic create " + topic.name() + " --partitions 1 --set " + POLICY + "=" + COMPACT);
         }
         if (!existing.contains(topic.name())) {
@@ -94,7 +94,7 @@ final class TopicMaker {
         String policy = policy();
         if (!policy.equals(COMPACT)) {
             throw new UnfitTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state of connectors; set " + POLICY + "="
-                    + COMPACT + " with kafka-configs or on the console");
+                    + COMPACT + " with kafka-configs or in the web console");
         }
         return topic.partitions();
     }
@@ -102,12 +102,12 @@ final class TopicMaker {
     private int foundNow() throws InterruptedException, TimeoutException {
         int found = find();
         if (found == 0) {
-            throw new ConnectException(topic + " is being made");
+            throw new ConnectException(topic + " is still being created");
         }
         return found;
     }
 
-    /** @return how many partitions it has, or 0 if there is none */
+    /** @return the topic's partition count, or 0 if it does not exist */
     private int find() throws InterruptedException, TimeoutException {
         int partitions;
         try {
@@ -121,21 +121,21 @@ final class TopicMaker {
                     return 0;
                 }
                 case AuthorizationException _ -> throw lacks("DESCRIBE");
-                default -> throw new ConnectException(topic + " is not described: " + e.getCause(), e.getCause());
+                default -> throw new ConnectException(topic + " cannot be described: " + e.getCause(), e.getCause());
             }
         }
         String policy = policy();
         if (!policy.equals(COMPACT)) {
-            throw new UnfitTopicException(topic + " has " + POLICY + "=" + policy + ", so that what is stored in it would be lost; "
-                    + "if it is meant for this, set " + POLICY + "=" + COMPACT + " with kafka-configs, else name another topic");
+            throw new UnfitTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state stored in it; "
+                    + "if this is the right topic, set " + POLICY + "=" + COMPACT + " with kafka-configs, otherwise configure another topic");
         }
         if (topic.partitions() == 1 && partitions > 1) {
-            throw new UnfitTopicException(topic + " has " + partitions + " partitions and must have one, for its records have an order; name another topic");
+            throw new UnfitTopicException(topic + " has " + partitions + " partitions but must have exactly one, because its records are ordered; configure another topic");
         }
         return partitions;
     }
 
-    /** @param allowed what the user may do with the topic; null, or without what it has just done, where the cluster does not tell */
+    /** @param allowed the authorized operations; null or without DESCRIBE if the cluster does not report them */
     private void check(Set<AclOperation> allowed) {
         if (allowed != null && allowed.contains(AclOperation.DESCRIBE)) {
             String missing = Stream.of(AclOperation.READ, AclOperation.WRITE).filter(right -> !allowed.contains(right)).map(AclOperation::name)
@@ -153,7 +153,7 @@ final class TopicMaker {
             return policy == null ? COMPACT : policy.value();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof UnsupportedVersionException) {
-                // Kafka Connect takes it on trust then, too.
+                // Kafka Connect also assumes compaction in this case.
                 return COMPACT;
             }
             throw new ConnectException(topic + ": its settings cannot be read: " + e.getCause(), e.getCause());
@@ -161,7 +161,7 @@ final class TopicMaker {
     }
 
     private UnfitTopicException lacks(String right) {
-        return new UnfitTopicException("the user that this node has on the Kafka cluster lacks the right " + right + " on " + topic + "; add it with kafka-acls");
+        return new UnfitTopicException("this node's Kafka user lacks the permission " + right + " on " + topic + "; add it with kafka-acls");
     }
 
     private static <T> T get(KafkaFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {

@@ -2,7 +2,7 @@ package io.millrace.connect.store;
 
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** A topic cannot be what it is named for; says why and what to do. Nothing has been written to it. */
+/** A topic is unsuitable as an internal topic; the message has the cause and the fix. Nothing was written to it. */
 public final class UnfitTopicException extends ConnectException {
 
     private static final long serialVersionUID = 1;

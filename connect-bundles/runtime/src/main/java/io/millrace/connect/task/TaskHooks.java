@@ -12,16 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Optional methods of a task class that Kafka Connect has no call for. They are found by name and use JDK types only, so the class also runs in Kafka Connect:
+ * Optional methods of a task class that are not part of the Kafka Connect API. They are found by name and use only JDK
+ * types, so the class also runs in Kafka Connect:
  *
  * <ul>
- *   <li>{@code List<String> taskWarnings()}: what the operator should know although the task runs. Must return quickly.
+ *   <li>{@code List<String> taskWarnings()}: warnings about a running task. Must return quickly.
  *   <li>{@code void usePlugins(Function<Predicate<ClassLoader>, ClassLoader>)}, before the start: the function returns the loader of the first plugin that matches,
  *       or null. The task then counts as a user of that plugin, and is handed over when the plugin is updated.
  *   <li>{@code void usePartitionCounts(ToIntFunction<String>)}, before a sink's start: partitions by topic, on the task's thread only.
  * </ul>
  *
- * <p>For the task's thread.
+ * <p>For use by the task's thread.
  */
 public final class TaskHooks {
 
@@ -69,7 +70,7 @@ public final class TaskHooks {
         try {
             return task.getClass().getMethod(name, parameters);
         } catch (NoSuchMethodException | NoClassDefFoundError _) {
-            // The latter if any public method names a class that the plugin can do without.
+            // NoClassDefFoundError occurs if any public method refers to a missing optional dependency of the plugin.
             return null;
         }
     }

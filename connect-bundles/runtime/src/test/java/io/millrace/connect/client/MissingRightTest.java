@@ -18,11 +18,11 @@ class MissingRightTest {
 
     @Test
     void theRightAndWhatItIsOnAreNamed() {
-        assertThat(told(new TransactionalIdAuthorizationException("Transactional Id authorization failed."), false)).contains("lacks the right WRITE on transactional id shop-in-0;");
+        assertThat(told(new TransactionalIdAuthorizationException("Transactional Id authorization failed."), false)).contains("lacks the permission WRITE on transactional id shop-in-0;");
         TopicAuthorizationException topics = new TopicAuthorizationException(Set.of("lines"));
-        assertThat(told(new ConnectException("not sent", topics), false)).contains("lacks the right WRITE on topic lines;");
-        assertThat(told(topics, true)).contains("lacks the right READ on topic lines;");
-        assertThat(told(GroupAuthorizationException.forGroupId("connect-out"), true)).contains("lacks the right READ on group connect-out;");
+        assertThat(told(new ConnectException("not sent", topics), false)).contains("lacks the permission WRITE on topic lines;");
+        assertThat(told(topics, true)).contains("lacks the permission READ on topic lines;");
+        assertThat(told(GroupAuthorizationException.forGroupId("connect-out"), true)).contains("lacks the permission READ on group connect-out;");
     }
 
     @Test

@@ -101,7 +101,7 @@ class JsonConverterTest {
         return bytes;
     }
 
-    /** ASCII for the most part, then characters of two and three bytes, and halves of those that are written as two. */
+    /** Returns ASCII only, or any characters: those of two and three bytes in UTF-8, and unpaired surrogates. */
     private static String text(Random random) {
         return random.ints(random.nextInt(40), 0, random.nextBoolean() ? 0x80 : 0x10000).collect(StringBuilder::new, (text, c) -> text.append((char) c), StringBuilder::append)
                 .toString();
@@ -121,7 +121,7 @@ class JsonConverterTest {
         }
     }
 
-    /** @return the value, or that there is none */
+    /** @return the value, or the error message */
     private static Object read(org.apache.kafka.connect.json.JsonConverter converter, byte[] json) {
         try {
             return converter.toConnectData("t", json);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** By a converter that keeps the schema in the record, as those for Avro keep its number. */
+/** Uses a converter that embeds the schema in the record, as Avro converters embed the schema id. */
 class ConversionTest {
 
     private static final Schema ITEM = SchemaBuilder.struct().field("name", Schema.STRING_SCHEMA).field("pieces", Schema.INT32_SCHEMA).build();
@@ -57,7 +57,7 @@ class ConversionTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Also one after others that brings another schema, whose followers have that one. */
+    /** A record may also include a new schema, which the following records then use. */
     @Test
     void recordsHaveTheSchemaOfTheOneBeforeUpToTheFirstThatDoesNotFit() {
         String word = "{\"schema\":{\"type\":\"string\"},\"payload\":\"pear\"}";
@@ -70,11 +70,11 @@ class ConversionTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {
         "\"pieces\":3   | \"pieces\":\"3\"        | items.0.pieces cannot be \"3\"",
-        "\"pieces\":3   | \"piece\":3             | has no field items.piece; there are name, pieces",
+        "\"pieces\":3   | \"piece\":3             | has no field items.piece; its fields are name, pieces",
         "\"pieces\":3   | \"pieces\":3000000000   | items.0.pieces cannot be 3000000000",
-        "\"price\":9.50 | \"price\":null          | price must be given",
-        "\"price\":9.50 | \"price\":9.505         | price has at most 2 decimals",
-        "\"note\":null  | \"note\":null,          | no JSON",
+        "\"price\":9.50 | \"price\":null          | price is required",
+        "\"price\":9.50 | \"price\":9.505         | price allows at most 2 decimal places",
+        "\"note\":null  | \"note\":null,          | invalid JSON",
     })
     void whatTheSchemaDoesNotAllowIsRefusedByName(String right, String wrong, String told) {
         assertThatThrownBy(() -> conversion.write("orders", SHOWN.replace(right, wrong).getBytes(StandardCharsets.UTF_8), order()))

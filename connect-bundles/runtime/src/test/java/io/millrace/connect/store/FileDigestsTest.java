@@ -20,7 +20,7 @@ class FileDigestsTest {
     @Test
     void aCopyAtAnotherNodeIsKnownAndDifferentFilesDoNotUndoEachOther() {
         FileDigests digests = FileDigests.of(Map.of("digest", "a"));
-        assertThat(digests.knows(1, "a")).as("of a node that was alone").isTrue();
+        assertThat(digests.knows(1, "a")).as("stored by a single node").isTrue();
         digests = digests.with(1, "a");
         assertThat(digests.knows(2, "a")).as("a copy").isTrue();
         assertThat(digests.knows(3, "c")).isFalse();

@@ -31,8 +31,9 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
 
 /**
- * Membership in a group of the cluster by its classic protocol. The type is that of Kafka Connect's workers and the protocol's name is another one, so
- * that the cluster keeps a worker and a node of ours out of each other's groups. For one thread, but for {@link #wakeup} and the requests to join again.
+ * Group membership over Kafka's classic group protocol. The protocol type is that of Kafka Connect's workers but the
+ * protocol name differs, so the broker never admits a worker and a Millrace node to the same group. Not thread-safe,
+ * except for {@link #wakeup} and rejoin requests.
  */
 final class Coordinator extends AbstractCoordinator {
 
@@ -43,7 +44,7 @@ final class Coordinator extends AbstractCoordinator {
     private static final long PAUSE_MILLIS = 100;
     private static final long MOST_PAUSE_MILLIS = 1_000;
 
-    /** Who the membership is of. The calls come on the thread that polls. */
+    /** The member's rebalance callbacks. They run on the polling thread. */
     interface Owner {
 
         Member member();
@@ -52,7 +53,7 @@ final class Coordinator extends AbstractCoordinator {
 
         void joined(int generation, Round round);
 
-        /** It may have been taken for dead: others may do what it did. */
+        /** The member may have been removed from the group, and its parts may have been reassigned. */
         void lost();
     }
 
@@ -73,7 +74,7 @@ final class Coordinator extends AbstractCoordinator {
         this.sessionMs = cluster.sessionMs();
     }
 
-    /** @param clientId tells members of one node apart from others */
+    /** @param clientId distinguishes this node's members from those of other nodes */
     static Coordinator open(ClusterSettings cluster, String clientId, Owner owner) {
         AdminClientConfig config = new AdminClientConfig(cluster.client(clientId));
         LogContext log = new LogContext("[group " + cluster.group() + "] ");
@@ -85,9 +86,9 @@ final class Coordinator extends AbstractCoordinator {
     }
 
     /**
-     * Joins if need be, then keeps the membership alive for a time. Ends early on {@link #wakeup}.
+     * Joins the group if necessary, then sends heartbeats for the given time. Returns early on {@link #wakeup}.
      *
-     * @return whether the group could be reached
+     * @return whether the group coordinator was reachable
      */
     boolean poll(long millis) {
         long end = Time.SYSTEM.milliseconds() + millis;
@@ -109,7 +110,7 @@ final class Coordinator extends AbstractCoordinator {
         return true;
     }
 
-    /** Whether the group has not been reached for so long that others may have taken over what this member did. */
+    /** Whether the coordinator has been unreachable for so long that this member's parts may have been reassigned. */
     boolean isSessionOver() {
         return Time.SYSTEM.milliseconds() - reachedAt > sessionMs;
     }
@@ -118,7 +119,7 @@ final class Coordinator extends AbstractCoordinator {
         network.wakeup();
     }
 
-    /** Has the group let go of a member that is known to be dead, instead of waiting until its session is over. */
+    /** Removes a member that is known to be dead, so that the group does not wait for its session timeout. */
     void remove(String member) {
         Node coordinator = checkAndGetCoordinator();
         if (coordinator != null) {
@@ -159,13 +160,13 @@ final class Coordinator extends AbstractCoordinator {
         owner.joined(generation, Wire.unpack(assignment, new TypeReference<Round>() { }));
     }
 
-    /** Leaves the group, so that others go on at once. */
+    /** Leaves the group, so that the other members rebalance immediately. */
     void leave() {
         try {
             close(Time.SYSTEM.timer(LEAVE_MILLIS), GroupMembershipOperation.LEAVE_GROUP);
             network.close();
         } catch (IOException | KafkaException e) {
-            // The session ends by itself.
+            // The session expires anyway.
         } finally {
             metrics.close();
         }

@@ -11,7 +11,7 @@ import org.apache.kafka.clients.admin.MemberDescription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Members of the group that this node finds there. */
+/** Looks up the members that are already in the group. */
 final class FormerMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(FormerMember.class);
@@ -19,27 +19,27 @@ final class FormerMember {
 
     private FormerMember() {}
 
-    /** Names of members that an earlier process of this node left, for which the others would wait until their session is over. */
+    /** Returns member ids left by an earlier process of this node. The group would wait for their session timeout. */
     static List<String> of(Admin admin, String group, String clientId) {
         try {
             return describe(admin, group).members().stream().filter(member -> member.clientId().equals(clientId)).map(MemberDescription::consumerId).toList();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("group {} does not say who is in it", group, e);
+            LOG.debug("cannot list the members of group {}", group, e);
             return List.of();
         }
     }
 
-    /** Who keeps this node out of a group that has another protocol. */
+    /** Returns an error message that names the members of a group that uses another protocol. */
     static String strangers(Admin admin, String group) {
         String who = "";
         try {
             ClassicGroupDescription found = describe(admin, group);
             who = ": " + found.members().stream().map(member -> member.clientId() + " at " + member.host().replaceFirst("^/", "")).sorted().collect(Collectors.joining(", "));
             if (!found.protocol().equals(Coordinator.TYPE)) {
-                return "group " + group + " belongs to consumers" + who + "; give this node another group.id";
+                return "group " + group + " is in use by consumers" + who + "; give this node another group.id";
             }
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("group {} does not say who is in it", group, e);
+            LOG.debug("cannot list the members of group {}", group, e);
         }
         return "a Kafka Connect worker runs in group " + group + who + "; stop it, or give this node another group.id";
     }

@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's membership in the group, and what follows from it: who leads, and who does which part of the work. */
+/** This node's group membership and its results: the group leader and the assignment of parts to nodes. */
 public final class Group implements Cluster, SharedWork, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Group.class);
@@ -43,8 +43,8 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
     private volatile boolean closing;
     private volatile Round round = Round.NONE;
     private volatile SharedValues values;
-    /** Why it is no member. */
-    private final Trouble trouble = new Trouble("this node waits for the group, and connectors do not run here");
+    /** Why this node is not a member. */
+    private final Trouble trouble = new Trouble("waiting to join the group before running connectors");
     private volatile Coordinator coordinator;
 
     // Guarded by this object's lock.
@@ -54,10 +54,10 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
     private Set<Part> does = Set.of();
     private Set<Part> plan;
     private Map<Part, Integer> places = Map.of();
-    /** What this node had when the group last met, given to it or not ended yet. */
+    /** The parts reported in the last rebalance: assigned to this node, or revoked and still stopping. */
     private Set<Part> told = Set.of();
     private boolean toldThatItWorks;
-    /** What this node last shared out. */
+    /** The plan that this node last assigned as leader. */
     private Set<Part> shared;
 
     public Group(ClusterSettings cluster, Admin admin, Identity identity) {
@@ -66,18 +66,18 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         this.identity = identity;
     }
 
-    /** Begins to join. */
+    /** Starts joining the group in the background. */
     public void start() {
         member.start();
         watch.start();
     }
 
-    /** Blocks until it is a member for the first time. */
+    /** Blocks until this node has joined for the first time. */
     public void awaitJoined() throws InterruptedException {
         first.await();
     }
 
-    /** Why this node is no member of the group at the moment, in one line; empty if it is. */
+    /** Returns in one line why this node is currently not a member, or an empty string if it is one. */
     public String problem() {
         return trouble.reason();
     }
@@ -86,7 +86,7 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         return round.self();
     }
 
-    // --- the member's thread
+    // --- the member thread
 
     private void run() {
         while (!closing) {
@@ -112,26 +112,26 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         for (String one = gone.poll(); one != null; one = gone.poll()) {
             coordinator.remove(one);
         }
-        // Each time anew: a request that comes while the group meets is forgotten when it has met.
+        // Check on every iteration: a rejoin request made during a rebalance is dropped when the rebalance completes.
         String reason = news();
         if (!reason.isEmpty()) {
             coordinator.requestRejoin(reason);
         }
         if (!coordinator.poll(TURN_MILLIS) && coordinator.isSessionOver()) {
             lost();
-            say("group " + cluster.group() + ": the Kafka cluster does not answer");
+            say("group " + cluster.group() + ": the Kafka cluster does not respond");
         }
     }
 
     private void failed(RuntimeException failure) {
         lost();
         if (failure instanceof Refusal && coordinator != null) {
-            // As a member it might come to lead the others.
+            // Leave, or this node could become the group leader.
             coordinator.leave();
             coordinator = null;
         }
         say(failure instanceof InconsistentGroupProtocolException ? FormerMember.strangers(admin, cluster.group())
-                : "group " + cluster.group() + " cannot be joined: " + Rights.told(failure, "READ on group " + cluster.group()));
+                : "cannot join group " + cluster.group() + ": " + Rights.told(failure, "READ on group " + cluster.group()));
         try {
             Thread.sleep(TURN_MILLIS);
         } catch (InterruptedException e) {
@@ -160,17 +160,17 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         listeners.forEach(Runnable::run);
     }
 
-    /** Why the group has to meet again; empty if it need not. */
+    /** Returns why the group must rebalance, or an empty string if it need not. */
     private synchronized String news() {
         if (works && !toldThatItWorks) {
-            return "this node can do something now";
+            return "this node is ready to run tasks";
         }
         Set<Part> free = new HashSet<>(told);
         free.removeAll(own);
         free.removeAll(does);
         Round now = round;
         boolean leads = now.self() >= 0 && now.leader() == now.self();
-        return !free.isEmpty() ? "something that this node had is free" : leads && !Objects.equals(plan, shared) ? "there is something else to do" : "";
+        return !free.isEmpty() ? "revoked tasks have stopped" : leads && !Objects.equals(plan, shared) ? "the set of tasks has changed" : "";
     }
 
     private void wakeIfNews() {
@@ -186,7 +186,7 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         }
     }
 
-    /** The leader does not want this node. */
+    /** The group leader rejected this node. */
     private static final class Refusal extends RuntimeException {
 
         private static final long serialVersionUID = 1;
@@ -231,7 +231,7 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
             }
             if (!next.nodes().equals(round.nodes()) || next.leader() != round.leader()) {
                 LOG.info("group {}: {} node(s), this is node {}{}", cluster.group(), next.nodes().size(), next.self(),
-                        next.leader() == next.self() ? ", which leads" : ", node " + next.leader() + " leads");
+                        next.leader() == next.self() ? ", the leader" : ", the leader is node " + next.leader());
             }
             round = next;
             String over = trouble.ends(System.currentTimeMillis());
@@ -249,11 +249,11 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         }
     }
 
-    // --- the watch's thread
+    // --- the watch thread
 
     private void watch() {
         Neighbourhood neighbours = new Neighbourhood(identity.machine(), name -> {
-            LOG.info("group {}: the process of a node has ended; its part goes to others", cluster.group());
+            LOG.info("group {}: a node's process has exited; reassigning its tasks", cluster.group());
             gone.add(name);
             wake();
         });
@@ -277,13 +277,13 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
             tell();
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
-            LOG.warn("group {}: plugins and jobs are not shared with the other nodes: {}; it is tried again", cluster.group(),
+            LOG.warn("group {}: cannot share plugins and jobs with the other nodes, will retry: {}", cluster.group(),
                     Rights.told(cause, "CREATE, READ and WRITE on topic " + SharedValues.topic(cluster.group())));
             TimeUnit.SECONDS.sleep(5);
         }
     }
 
-    // --- the cluster
+    // --- Cluster
 
     @Override
     public boolean isShared() {
@@ -305,7 +305,7 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
     public void put(String kind, String name, byte[] value) {
         SharedValues known = values;
         if (known == null) {
-            throw new IllegalStateException("this node is alone");
+            throw new IllegalStateException("this node is the only member of its group");
         }
         known.put(kind, name, value);
     }
@@ -343,7 +343,7 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         return Optional.of(this);
     }
 
-    // --- the work
+    // --- SharedWork
 
     @Override
     public void plan(Set<Part> parts) {

@@ -1,10 +1,10 @@
 package io.millrace.remote.group;
 
 /**
- * What this node is in the group.
+ * This node's identity in the group.
  *
- * @param clientId the same after every start of this node, and nobody else's
- * @param http     where others reach its REST interface, {@code host:port}
- * @param machine  the machine's name
+ * @param clientId unique to this node and stable across restarts
+ * @param http     the advertised address of its REST API, {@code host:port}
+ * @param machine  the host name
  */
 public record Identity(String clientId, String http, String machine) {}

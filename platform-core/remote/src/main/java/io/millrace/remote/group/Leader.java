@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the leader of the group makes of what the members say. Pure. */
+/** The group leader's side of a rebalance: computes the assignments from the members' metadata. Pure. */
 final class Leader {
 
     private Leader() {}
 
     /**
-     * @param self    the leader's name in the group
+     * @param self    the leader's member id
      * @param plan    see {@link Sharing}
-     * @param members all, by name
+     * @param members all members, by member id
      */
     static Round.Shared decide(String self, Set<Part> plan, Map<String, Member> members) {
         Member leader = members.get(self);
@@ -27,8 +27,8 @@ final class Leader {
         members.forEach((name, member) -> {
             if (!member.configs().equals(leader.configs())) {
                 accepted.remove(name);
-                rounds.put(name, new Round("the group belongs to nodes that keep their connectors in topic " + leader.configs() + ", this one has them in "
-                        + member.configs() + "; give it another group.id, or the same config.storage.topic", -1, -1, List.of(), Set.of()));
+                rounds.put(name, new Round("the other nodes of the group store their connectors in topic " + leader.configs() + ", but this node uses "
+                        + member.configs() + "; give this node another group.id, or the same config.storage.topic", -1, -1, List.of(), Set.of()));
             }
         });
         Map<String, Integer> ids = ids(accepted);
@@ -44,7 +44,7 @@ final class Leader {
         return new Round.Shared(rounds, places);
     }
 
-    /** Whoever has an id keeps it. */
+    /** Assigns node ids. A member that already has one keeps it. */
     private static Map<String, Integer> ids(Map<String, Member> members) {
         Map<String, Integer> ids = new HashMap<>();
         Set<Integer> taken = new HashSet<>();

@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Finds members whose process has ended: their machine answers, and nobody listens any more where somebody did. The cluster itself would only notice when
- * their session is over, after six seconds at least. One that does not answer at all may live, and is left to that.
+ * Detects members whose process has exited: a REST port that accepted connections now refuses them. The broker would
+ * notice only at the session timeout, after at least six seconds. A member that does not respond at all may still be
+ * alive and is left to the session timeout.
  */
 final class Neighbourhood {
 
@@ -27,8 +28,8 @@ final class Neighbourhood {
     private final Map<String, Integer> refused = new HashMap<>();
 
     /**
-     * @param machine this one
-     * @param dead    told of a member that is gone
+     * @param machine this node's host name
+     * @param onDead  called with the member id of each dead member
      */
     Neighbourhood(String machine, Consumer<String> dead) {
         this.machine = machine;

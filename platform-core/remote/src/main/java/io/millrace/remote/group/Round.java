@@ -6,20 +6,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the leader tells a member at the end of a rebalance.
+ * The assignment that the leader sends to a member at the end of a rebalance. The component names are sent as JSON.
  *
- * @param refusal why it has no part in the group; empty if it has
- * @param leader  the leader's id
+ * @param refusal why the member is rejected; empty if it is accepted
+ * @param leader  the leader's node id
  * @param nodes   all members
- * @param own     what it is to do
+ * @param own     the parts assigned to the member
  */
 record Round(String refusal, int self, int leader, List<Peer> nodes, Set<Part> own) {
 
     static final Round NONE = new Round("", -1, -1, List.of(), Set.of());
 
-    /** @param member what the group calls it */
+    /** @param member the member id */
     record Peer(int id, String member, String http, String machine) {}
 
-    /** @param places who does each part, by id; known to the leader */
+    /** @param nodeByPart the node id that each part is assigned to; known only to the leader */
     record Shared(Map<String, Round> rounds, Map<Part, Integer> places) {}
 }

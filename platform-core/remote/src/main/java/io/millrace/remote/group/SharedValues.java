@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the nodes of a group know together, such as their plugins: a compacted topic of their own, with keys {@code KIND/NAME}. Thread-safe. */
+/** State shared by a group's nodes, such as plugins, in a compacted topic with keys {@code KIND/NAME}. Thread-safe. */
 final class SharedValues implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedValues.class);
@@ -43,10 +43,10 @@ final class SharedValues implements AutoCloseable {
     private final Consumer<byte[], byte[]> consumer;
     private final Thread reader;
     private final Map<String, Map<String, byte[]>> values = new HashMap<>();
-    /** Guarded by this object's lock, as the values are. */
+    /** Guarded by this object's lock, like the values. */
     private long position;
     private volatile boolean closed;
-    /** Of the reader's thread. */
+    /** Accessed only by the reader thread. */
     private boolean unread;
 
     private SharedValues(String topic, ClusterSettings cluster, Runnable changed) {
@@ -66,7 +66,7 @@ final class SharedValues implements AutoCloseable {
         return group + "-nodes";
     }
 
-    /** Makes the topic if need be, and reads it; blocks until that is done. */
+    /** Creates the topic if necessary and blocks until it has been read to the end. */
     static SharedValues open(ClusterSettings cluster, Admin admin, Runnable changed) throws InterruptedException, ExecutionException, TimeoutException {
         String topic = topic(cluster.group());
         try {
@@ -94,7 +94,7 @@ final class SharedValues implements AutoCloseable {
                     unread = false;
                 } catch (ApiException refused) {
                     if (!unread) {
-                        LOG.error("topic {} cannot be read, so that what other nodes change is not known here; it is tried again: {}", topic,
+                        LOG.error("cannot read topic {}, so this node misses changes made on other nodes; will retry: {}", topic,
                                 Rights.told(refused, "READ on topic " + topic));
                     }
                     unread = true;
@@ -104,7 +104,7 @@ final class SharedValues implements AutoCloseable {
         } catch (WakeupException | InterruptedException e) {
             LOG.debug("closed");
         } catch (RuntimeException e) {
-            LOG.error("topic {} cannot be read any more; what other nodes change is not known here until this node is started again: {}", topic, e.toString());
+            LOG.error("stopped reading topic {}; this node misses changes made on other nodes until it is restarted: {}", topic, e.toString());
         } finally {
             consumer.close(org.apache.kafka.clients.consumer.CloseOptions.timeout(Duration.ofSeconds(1)));
         }
@@ -140,7 +140,7 @@ final class SharedValues implements AutoCloseable {
         while (position < offset) {
             long left = TimeUnit.NANOSECONDS.toMillis(limit - System.nanoTime());
             if (left <= 0) {
-                throw new TimeoutException("topic " + topic + " is not read to offset " + offset + " within " + LIMIT_SECONDS + " s");
+                throw new TimeoutException("topic " + topic + " was not read to offset " + offset + " within " + LIMIT_SECONDS + " s");
             }
             wait(left);
         }
@@ -150,7 +150,7 @@ final class SharedValues implements AutoCloseable {
         return new TreeMap<>(values.getOrDefault(kind, Map.of()));
     }
 
-    /** Returns when it is stored and seen here. */
+    /** Returns when the value is stored and visible on this node. */
     void put(String kind, String name, byte[] value) {
         try {
             long offset = producer.send(new ProducerRecord<>(topic, 0, (kind + "/" + name).getBytes(StandardCharsets.UTF_8), value)).get(LIMIT_SECONDS, TimeUnit.SECONDS)
@@ -158,9 +158,9 @@ final class SharedValues implements AutoCloseable {
             await(offset + 1);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while " + kind + " " + name + " was told to the other nodes", e);
+            throw new IllegalStateException("interrupted while publishing " + kind + " " + name + " to the other nodes", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException(kind + " " + name + " is not told to the other nodes by topic " + topic + ": "
+            throw new IllegalStateException("cannot publish " + kind + " " + name + " to the other nodes through topic " + topic + ": "
                     + (e.getCause() == null ? e.getMessage() : e.getCause().getMessage()), e);
         }
     }

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Who does which part. What somebody does stays there as long as that is fair; what moves is first taken away, and given to the next one in a later round,
- * when nobody does it any more. Pure.
+ * Assigns parts to members, sticky and cooperative. A part stays with its owner as long as the load is balanced. A part
+ * that moves is first revoked, and is assigned to its new owner in a later rebalance, once it has stopped. Pure.
  */
 final class Sharing {
 
@@ -23,7 +23,7 @@ final class Sharing {
     private final Map<String, Long> versions = new HashMap<>();
     private final Set<Part> held = new HashSet<>();
 
-    /** @param members by what the group calls them */
+    /** @param members by member id */
     private Sharing(Map<String, Member> members) {
         members.forEach((name, member) -> {
             if (member.works()) {
@@ -33,8 +33,8 @@ final class Sharing {
     }
 
     /**
-     * @param plan what there is to do; null if it is not known yet, and then everybody keeps what they have
-     * @return what each member is to do, without those that do nothing yet
+     * @param plan all parts to run; null if not known yet, in which case every member keeps its parts
+     * @return the parts of each member, omitting members that are not ready yet
      */
     static Map<String, Set<Part>> of(Set<Part> plan, Map<String, Member> members) {
         Sharing sharing = new Sharing(members);
@@ -65,7 +65,7 @@ final class Sharing {
         versions.merge(part.work(), part.version(), (one, other) -> one.equals(other) ? one : Long.valueOf(-1));
     }
 
-    /** Takes from those who have more than their share. */
+    /** Revokes parts from members that have more than their even share. */
     private void level(int parts) {
         int share = parts / given.size();
         int larger = parts % given.size();
@@ -79,7 +79,7 @@ final class Sharing {
         }
     }
 
-    /** Of what it has most of, so that the parts of one work spread. */
+    /** Picks a part of the work that the member has most parts of, so that each work spreads over the members. */
     private static Part surplus(Set<Part> own) {
         Map<String, Integer> counts = new HashMap<>();
         own.forEach(part -> counts.merge(part.work(), 1, Integer::sum));
@@ -91,7 +91,7 @@ final class Sharing {
                 given.values().stream().min(Comparator.comparingInt((Set<Part> own) -> own.size()).thenComparingLong(own -> of(part.work(), own))).orElseThrow().add(part));
     }
 
-    /** The same parts in an order that does not change, so that members do not seem to say something new. */
+    /** Returns the parts in a stable order, so that unchanged member metadata serializes to the same bytes. */
     static Set<Part> ordered(Set<Part> parts) {
         Set<Part> ordered = new TreeSet<>(ORDER);
         ordered.addAll(parts);

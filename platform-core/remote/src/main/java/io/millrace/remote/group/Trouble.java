@@ -1,6 +1,6 @@
 package io.millrace.remote.group;
 
-/** What keeps this node waiting, and when that is worth a line in the log: at its beginning, once a minute, and at its end. Pure, and thread-safe. */
+/** Tracks why this node is waiting and when to log it: at the start, once a minute, at the end. Pure, thread-safe. */
 public final class Trouble {
 
     private static final long MINUTE_MILLIS = 60_000;
@@ -10,20 +10,20 @@ public final class Trouble {
     private long beganAt;
     private long saidAt;
 
-    /** @param what begins each line, such as {@code this node waits for its cluster} */
+    /** @param prefix starts each line, such as {@code waiting for the cluster} */
     public Trouble(String what) {
         this.what = what;
     }
 
-    /** Why it waits; empty if it does not. */
+    /** Returns why the node is waiting, or an empty string if it is not. */
     public synchronized String reason() {
         return reason;
     }
 
     /**
-     * It waits, or still does.
+     * Records that the node is waiting, or still waiting.
      *
-     * @return the line; empty if there is none to write now
+     * @return the line to log; empty if none is due
      */
     public synchronized String lasts(String why, long nowMillis) {
         if (reason.isEmpty()) {
@@ -38,12 +38,12 @@ public final class Trouble {
         return what + ": " + why + (isNew ? "" : ", for " + seconds(nowMillis) + " s so far");
     }
 
-    /** @return the line; empty if there was no trouble */
+    /** @return the line to log; empty if the node was not waiting */
     public synchronized String ends(long nowMillis) {
         if (reason.isEmpty()) {
             return "";
         }
-        String line = what + " no more, after " + seconds(nowMillis) + " s";
+        String line = "finished " + what + " after " + seconds(nowMillis) + " s";
         reason = "";
         return line;
     }

@@ -11,11 +11,11 @@ import java.nio.ByteBuffer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** What members tell each other through the group's coordinator, which stores it in one record for all of them: JSON, packed. */
+/** Encodes member metadata and assignments as gzipped JSON: the coordinator stores them all in a single record. */
 final class Wire {
 
     private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    /** Far more than a group's record can be. */
+    /** Far larger than any group metadata record. */
     private static final int MOST = 64 << 20;
 
     private Wire() {}
@@ -40,7 +40,7 @@ final class Wire {
         try (GZIPInputStream zip = new GZIPInputStream(new ByteArrayInputStream(packed))) {
             return JSON.readValue(zip.readNBytes(MOST), type);
         } catch (IOException e) {
-            throw new UncheckedIOException("what another member of the group says cannot be read; is it of another version? " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot parse the data of another group member, which may run another version: " + e.getMessage(), e);
         }
     }
 }

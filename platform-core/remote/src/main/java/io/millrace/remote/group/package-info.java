@@ -1,2 +1,2 @@
-/** The nodes that work on the cluster together: members of one group of its, which divide connectors' tasks. */
+/** Group membership of the nodes that use the same external cluster, and assignment of connector tasks to them. */
 package io.millrace.remote.group;

@@ -28,8 +28,8 @@ import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * Asks nodes of the cluster. A connection has one question at a time, since one that waits for records would hold up the others; there are as many as are
- * asked at once. Thread-safe.
+ * A pool of connections to the cluster's brokers. Each connection has one request in flight, because a fetch that waits
+ * for records would block the requests behind it. The pool grows to the number of concurrent requests. Thread-safe.
  */
 final class Connections implements AutoCloseable {
 
@@ -38,11 +38,11 @@ final class Connections implements AutoCloseable {
 
     private final AdminClientConfig config;
     private final Map<String, Deque<Link>> idle = new HashMap<>();
-    /** Of the system: the selector that a client waits with would hold a virtual one's carrier. */
+    /** Platform threads: a client's selector would pin the carrier of a virtual thread. */
     private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().name("kafka-reads-", 0).daemon().factory());
     private boolean closed;
 
-    /** @param metrics of this client alone: two cannot tell the same ones */
+    /** @param metrics one registry per client, because two clients cannot register the same metrics */
     private record Link(NetworkClient client, Metrics metrics) {
 
         void close() {
@@ -55,7 +55,7 @@ final class Connections implements AutoCloseable {
         this.config = new AdminClientConfig(cluster.client("millrace-reader"));
     }
 
-    /** Blocks until the answer is there. */
+    /** Sends the request and blocks until the response arrives. */
     AbstractResponse ask(Node node, AbstractRequest.Builder<?> question) throws IOException, InterruptedException {
         try {
             return threads.submit(() -> exchange(node, question)).get();

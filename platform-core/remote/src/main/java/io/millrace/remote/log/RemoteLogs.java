@@ -10,7 +10,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
-/** All partitions of the cluster, none of which is in this process. */
+/** The partitions of the external cluster. None of them is stored in this process. */
 public final class RemoteLogs implements LocalLogs, AutoCloseable {
 
     private final TopicTable topics;

@@ -28,10 +28,10 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
-/** Reads a partition as a client of its leader. A leader that goes is waited for until there is another one. */
+/** Reads a partition as a client of its leader. If the leader fails, retries until a new one is elected. */
 final class RemoteReader implements LogReader {
 
-    /** The last one that names topics instead of ids. */
+    /** The last Fetch version that uses topic names instead of topic ids. */
     private static final short FETCH_VERSION = 12;
     private static final short OLDEST_FETCH = 4;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -85,7 +85,7 @@ final class RemoteReader implements LogReader {
         while (true) {
             long left = timeout.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
             int now = (int) Math.max(0, Math.min(left, LONGEST_WAIT_MILLIS));
-            // Not for longer at a time: it may be led elsewhere soon.
+            // Limit each wait, because leadership may move.
             boolean isThere = end(fetch(offset, 1, isolation, now), isolation) > offset;
             if (Thread.interrupted()) {
                 throw new InterruptedException("waiting for " + partition + " to grow beyond " + offset);
@@ -109,7 +109,7 @@ final class RemoteReader implements LogReader {
             check(response.error());
             PartitionData data = response.data().responses().getFirst().partitions().getFirst();
             if (Errors.forCode(data.errorCode()) == Errors.OFFSET_OUT_OF_RANGE) {
-                throw new OffsetOutOfRangeException(partition + " does not have offset " + offset);
+                throw new OffsetOutOfRangeException("offset " + offset + " is out of range for " + partition);
             }
             check(Errors.forCode(data.errorCode()));
             return data;
@@ -138,19 +138,19 @@ final class RemoteReader implements LogReader {
         return isolation == Isolation.READ_COMMITTED ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     }
 
-    /** Asked of a partition's leader. */
+    /** A request to a partition's leader. */
     private interface Question<A> {
         A ask(Node leader, TopicDescription topic) throws IOException, InterruptedException;
     }
 
-    /** Asks until somebody answers who leads the partition. */
+    /** Sends the request to the partition's leader, retrying with fresh metadata until the timeout. */
     private <A> A led(Question<A> question) {
         long began = System.nanoTime();
         while (true) {
             TopicDescription topic = topics.find(partition.topic()).filter(found -> partition.partition() < found.partitions().size())
-                    .orElseThrow(() -> new UncheckedIOException(new IOException("there is no partition " + partition)));
+                    .orElseThrow(() -> new UncheckedIOException(new IOException("partition " + partition + " does not exist")));
             Node leader = topic.partitions().get(partition.partition()).leader();
-            IOException failure = new IOException("nobody leads it");
+            IOException failure = new IOException("the partition has no leader");
             try {
                 if (leader != null && !leader.isEmpty()) {
                     try {
@@ -161,7 +161,7 @@ final class RemoteReader implements LogReader {
                 }
                 topics.forget(partition.topic());
                 if (System.nanoTime() - began > PATIENCE.toNanos()) {
-                    throw new UncheckedIOException(new IOException(partition + " cannot be read: " + failure.getMessage(), failure));
+                    throw new UncheckedIOException(new IOException("cannot read " + partition + ": " + failure.getMessage(), failure));
                 }
                 Thread.sleep(PAUSE_MILLIS);
             } catch (InterruptedException stopped) {

@@ -14,18 +14,18 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** What the cluster says of topics, asked again after a second. Thread-safe. */
+/** Caches the cluster's topic metadata for one second. Thread-safe. */
 final class TopicTable {
 
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int LIMIT_SECONDS = 30;
 
-    /** @param topic empty if there is none */
+    /** @param topic empty if the topic does not exist */
     private record Known(Optional<TopicDescription> topic, long at) {}
 
     private final Admin admin;
     private final Map<String, Known> topics = new ConcurrentHashMap<>();
-    /** Null until somebody asks. Guarded by the monitor, as is the time when they were told. */
+    /** Null until first requested. Guarded by the monitor, as is the time of the fetch. */
     private Set<String> names;
     private long namesAt;
 
@@ -33,7 +33,7 @@ final class TopicTable {
         this.admin = admin;
     }
 
-    /** @throws KafkaException if the cluster does not say */
+    /** @throws KafkaException if the metadata request fails */
     Optional<TopicDescription> find(String topic) {
         Known known = topics.get(topic);
         if (known == null || System.nanoTime() - known.at() > FRESH_NANOS) {
@@ -43,15 +43,15 @@ final class TopicTable {
         return known.topic();
     }
 
-    /** A leader did not answer: there may be another one. */
+    /** Drops the cached entry after a leader did not respond, because leadership may have moved. */
     void forget(String topic) {
         topics.remove(topic);
     }
 
-    /** Of all but internal ones. @throws KafkaException as above */
+    /** Returns the names of all non-internal topics, or throws {@link KafkaException} if the request fails. */
     synchronized Set<String> names() {
         if (names == null || System.nanoTime() - namesAt > FRESH_NANOS) {
-            names = Set.copyOf(await(admin.listTopics().names(), "its topics"));
+            names = Set.copyOf(await(admin.listTopics().names(), "the topics"));
             namesAt = System.nanoTime();
         }
         return names;
@@ -72,12 +72,12 @@ final class TopicTable {
         try {
             return answer.get(LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw new KafkaException("the Kafka cluster does not tell of " + what + ": " + e.getCause().getMessage(), e.getCause());
+            throw new KafkaException("cannot fetch the metadata of " + what + ": " + e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {
-            throw new KafkaException("the Kafka cluster does not tell of " + what + " within " + LIMIT_SECONDS + " s", e);
+            throw new KafkaException("cannot fetch the metadata of " + what + " within " + LIMIT_SECONDS + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new KafkaException("interrupted while asking for " + what, e);
+            throw new KafkaException("interrupted while fetching the metadata of " + what, e);
         }
     }
 }

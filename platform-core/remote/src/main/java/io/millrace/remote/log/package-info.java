@@ -1,2 +1,2 @@
-/** Partitions of the cluster, read as a client of their leaders. */
+/** Reads the external cluster's partitions as a client of their leaders. */
 package io.millrace.remote.log;

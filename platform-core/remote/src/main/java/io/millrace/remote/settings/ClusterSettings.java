@@ -10,16 +10,16 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 
 /**
- * The cluster, and the group in which nodes share its connectors.
+ * Settings for the external cluster and for the group in which nodes share connectors.
  *
- * @param bootstrap {@code host:port}, with commas
- * @param clients   what every client is told besides, such as {@code security.protocol}
- * @param configs   the topic that connectors' configurations are in: nodes of one group have the same
+ * @param bootstrap a comma-separated list of {@code host:port}
+ * @param clients   further settings for every client, such as {@code security.protocol}
+ * @param configs   the topic that stores connector configurations; the same on all nodes of a group
  */
 public record ClusterSettings(String bootstrap, Map<String, String> clients, String group, String configs, int sessionMs, int heartbeatMs, int rebalanceMs) {
 
     public static final String BOOTSTRAP = "bootstrap.servers";
-    /** Of a worker itself, though clients have settings of these names. */
+    /** Settings that apply to the worker itself, although clients have settings with the same names. */
     private static final Set<String> WORKERS = Set.of(BOOTSTRAP, "client.id", "metric.reporters", "auto.include.jmx.reporter", "enable.metrics.push");
     private static final List<String> SECURITY = List.of("security.", "sasl.", "ssl.", "config.providers");
 
@@ -30,7 +30,7 @@ public record ClusterSettings(String bootstrap, Map<String, String> clients, Str
                 clients.put(key, config.get(key));
             }
         }
-        // A client instantiates every provider that it is told of, also one that only a plugin has.
+        // A client instantiates every configured provider, even one that exists only in a plugin.
         if (clients.values().stream().noneMatch(value -> value.contains("${"))) {
             clients.keySet().removeIf(key -> key.startsWith("config.providers"));
         }
@@ -50,7 +50,7 @@ public record ClusterSettings(String bootstrap, Map<String, String> clients, Str
         return named.isEmpty() ? config.get("group.id") + suffix : named;
     }
 
-    /** For a client of that name. */
+    /** Returns the settings for a client with this client id. */
     public Map<String, Object> client(String id) {
         Map<String, Object> settings = new HashMap<>(clients);
         settings.put(BOOTSTRAP, bootstrap);

@@ -1,2 +1,2 @@
-/** What this node was told of the cluster and how to reach it. */
+/** This node's settings for connecting to the external cluster. */
 package io.millrace.remote.settings;

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes come, die and are slow to end what they do; work is added, changed and removed. */
+/** Nodes join, die and are slow to stop their parts, while work is added, changed and removed. */
 @Tag(Suite.SEEDED)
 class SharingTest {
 
     private static final int STEPS = 300;
 
-    /** A node as the others see it. */
+    /** A node as the group sees it. */
     private static final class Node {
 
         private Set<Part> own = Set.of();

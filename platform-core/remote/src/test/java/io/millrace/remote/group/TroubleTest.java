@@ -8,25 +8,25 @@ import org.junit.jupiter.api.Test;
 
 class TroubleTest {
 
-    private final Trouble trouble = new Trouble("this node waits for its cluster");
+    private final Trouble trouble = new Trouble("waiting for the cluster");
 
     @Test
     void anHourOfTheSameIsALineAMinuteAndOneAtTheEnd() {
         List<String> lines = new ArrayList<>();
         for (int second = 0; second < 3_600; second++) {
-            lines.add(trouble.lasts("nobody answers", second * 1_000L));
+            lines.add(trouble.lasts("no broker responds", second * 1_000L));
         }
         lines.removeIf(String::isEmpty);
-        assertThat(lines).hasSize(60).startsWith("this node waits for its cluster: nobody answers", "this node waits for its cluster: nobody answers, for 60 s so far");
-        assertThat(trouble.reason()).isEqualTo("nobody answers");
-        assertThat(trouble.ends(3_600_000)).isEqualTo("this node waits for its cluster no more, after 3600 s");
+        assertThat(lines).hasSize(60).startsWith("waiting for the cluster: no broker responds", "waiting for the cluster: no broker responds, for 60 s so far");
+        assertThat(trouble.reason()).isEqualTo("no broker responds");
+        assertThat(trouble.ends(3_600_000)).isEqualTo("finished waiting for the cluster after 3600 s");
         assertThat(trouble.reason()).isEmpty();
         assertThat(trouble.ends(3_601_000)).isEmpty();
     }
 
     @Test
     void anotherReasonIsSaidAtOnce() {
-        trouble.lasts("nobody answers", 0);
+        trouble.lasts("no broker responds", 0);
         assertThat(trouble.lasts("the user is unknown", 1_000)).endsWith("the user is unknown");
         assertThat(trouble.ends(5_000)).endsWith("after 5 s");
     }
