@@ -17,7 +17,7 @@ final class Database {
                 try {
                     DriverManager.deregisterDriver(driver);
                 } catch (SQLException e) {
-                    org.slf4j.LoggerFactory.getLogger(Database.class).warn("driver {} stays registered", driver, e);
+                    org.slf4j.LoggerFactory.getLogger(Database.class).warn("cannot deregister driver {}", driver, e);
                 }
             }
         }

@@ -60,7 +60,7 @@ public final class JdbcSinkConnector extends SinkConnector {
         Endpoint endpoint = parsed.endpoint();
         try (Connection connection = Targets.connect(parsed)) {
             if (!connection.isValid(5)) {
-                error(config, SinkConfig.URL, "the database at " + endpoint.address() + " does not answer");
+                error(config, SinkConfig.URL, "the database at " + endpoint.address() + " does not respond");
             }
         } catch (SQLException e) {
             error(config, SinkConfig.URL, "cannot connect to " + endpoint.address() + (endpoint.user().isEmpty() ? "" : " as " + endpoint.user()) + ": " + Reason.of(e));

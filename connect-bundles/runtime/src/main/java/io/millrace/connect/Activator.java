@@ -42,7 +42,7 @@ public final class Activator implements BundleActivator {
                 Cluster cluster = context.getService(context.getServiceReference(Cluster.class));
                 ConnectDuty duty = new ConnectDuty(context, config, context.getService(reference), cluster, files);
                 if (!only.compareAndSet(null, duty)) {
-                    LOG.warn("there is a second broker; connectors stay with the first");
+                    LOG.warn("a second broker was registered; connectors keep using the first");
                     context.ungetService(reference);
                     return null;
                 }

@@ -163,13 +163,13 @@ final class ConnectRuntime implements AutoCloseable {
             LOG.info("connect runtime ready, {} connector(s)", herder.names().size());
             return true;
         } catch (ConfigException e) {
-            LOG.error("the connect runtime does not start, connectors do not run; correct the node's configuration and start it again: {}", e.getMessage());
-            doorkeeper.delayed("the connect runtime does not start: " + e.getMessage() + "; correct the node's configuration and start it again");
+            LOG.error("the connect runtime cannot start, so connectors are not running; correct the node's configuration and restart it: {}", e.getMessage());
+            doorkeeper.delayed("the connect runtime cannot start: " + e.getMessage() + "; correct the node's configuration and restart it");
             closeParts();
             return true;
         } catch (UnfitTopicException e) {
             if (!e.getMessage().equals(lastProblem)) {
-                LOG.error("connectors do not run: {}; this is looked at again", e.getMessage());
+                LOG.error("connectors are not running, will retry: {}", e.getMessage());
             }
             lastProblem = e.getMessage();
             doorkeeper.delayed(e.getMessage());
@@ -177,11 +177,11 @@ final class ConnectRuntime implements AutoCloseable {
             return false;
         } catch (RuntimeException | LinkageError e) {
             if (closing.getCount() == 0) {
-                LOG.debug("the connect runtime is closed before it was open", e);
+                LOG.debug("the connect runtime was closed during startup", e);
                 return true;
             }
-            LOG.error("the connect runtime cannot start, connectors do not run; the next attempt is in {} s", pause.toSeconds(), e);
-            doorkeeper.delayed("the connect runtime cannot start (" + e.getMessage() + "); it is tried again");
+            LOG.error("the connect runtime cannot start, so connectors are not running; will retry in {} s", pause.toSeconds(), e);
+            doorkeeper.delayed("the connect runtime cannot start (" + e.getMessage() + "); will retry");
             unlead();
             closeTasks();
             closeParts();
@@ -292,7 +292,7 @@ final class ConnectRuntime implements AutoCloseable {
     private LocalLogs localLogs() {
         ServiceReference<LocalLogs> logs = context.getServiceReference(LocalLogs.class);
         if (logs == null) {
-            throw new IllegalStateException("the broker offers no access to its logs in this process");
+            throw new IllegalStateException("the broker provides no access to its logs in this process");
         }
         return context.getService(logs);
     }

@@ -27,7 +27,7 @@ record Address(String url, Properties login, Properties others) {
     static Address parse(String option, String given) {
         Matcher parts = FORM.matcher(given);
         if (!parts.matches()) {
-            throw new ConfigException(option + " must be like jdbc:postgresql://host:port/database");
+            throw new ConfigException(option + " must have the form jdbc:postgresql://host:port/database");
         }
         Properties login = new Properties();
         if (parts.group("login") != null) {

@@ -138,7 +138,7 @@ final class Changes {
     private static void refuseSchemaAsField(String part, Object data, Table table) {
         if (data instanceof Map<?, ?> map && map.size() == 2 && map.containsKey("schema") && map.containsKey("payload")
                 && (table == null || table.column("payload") == null)) {
-            throw new DataException("its " + part + " has a schema beside the data, which the converter does not expect; set " + part
+            throw new DataException("its " + part + " includes a schema with the payload, which the converter does not expect; set " + part
                     + ".converter.schemas.enable=true");
         }
     }

@@ -40,7 +40,7 @@ final class RowReader {
         };
         if (record.value() == null) {
             if (!deletes) {
-                throw new DataException("it has no value; set delete.enabled=true to delete its row, or drop it with a transform");
+                throw new DataException("it is a tombstone; set delete.enabled=true to delete its row, or drop it with a transform");
             }
             return new Row(record, key, null);
         }

@@ -54,8 +54,8 @@ final class Tables {
         boolean cut = !dialect.kept(whole.table()).equals(whole.table());
         TableName other = cut ? byCutName.putIfAbsent(whole.quoted(), whole) : null;
         if (other != null && !other.equals(whole)) {
-            throw new DataException("the tables " + other.table() + " and " + whole.table() + " would be one, since PostgreSQL keeps 63 bytes of a name; "
-                    + "give the topics sinks of their own with table.name.format");
+            throw new DataException("the tables " + other.table() + " and " + whole.table() + " would collide, because PostgreSQL truncates names to 63 bytes; "
+                    + "use a separate sink for each topic and set table.name.format");
         }
         return names;
     }
@@ -84,7 +84,7 @@ final class Tables {
             if (table != null) {
                 String objection = i == 0 ? null : dialect.objection(connection, names.get(i));
                 if (objection != null) {
-                    throw new DataException("topic " + topic + " has no table of its own, and " + objection + "; set table.name.format to the table that is meant");
+                    throw new DataException("topic " + topic + " has no table of its own, and " + objection + "; set table.name.format to the intended table");
                 }
                 demandTransactions(connection, table);
                 return keep(topic, table);
@@ -101,10 +101,10 @@ final class Tables {
     private void demandTransactions(Connection connection, Table table) throws SQLException {
         String mend = exactlyOnce ? dialect.untransactional(connection, table) : null;
         if (mend != null && demands) {
-            throw new DataException("the table " + table.name() + " does not take part in transactions, which " + SinkConfig.DELIVERY + "=exactly-once needs: " + mend
+            throw new DataException("the table " + table.name() + " is not transactional, which " + SinkConfig.DELIVERY + "=exactly-once needs: " + mend
                     + ", or set " + SinkConfig.DELIVERY + "=at-least-once");
         } else if (mend != null) {
-            LOG.warn("the table {} does not take part in transactions, so that rows may be there twice after a crash: {}", table.name(), mend);
+            LOG.warn("the table {} is not transactional, so rows may be duplicated after a crash: {}", table.name(), mend);
         }
     }
 
@@ -113,7 +113,7 @@ final class Tables {
         List<TableName> names = names(topic);
         if (!creates) {
             boolean one = names.size() == 1 || dialect.hasSchema(connection, names.getFirst().schema());
-            throw new DataException("there is no table " + (one ? names.getFirst().toString() : names.stream().map(TableName::toString).collect(Collectors.joining(" or ")))
+            throw new DataException("cannot find table " + (one ? names.getFirst().toString() : names.stream().map(TableName::toString).collect(Collectors.joining(" or ")))
                     + " for the topic " + topic + "; create it, set auto.create=true, or name another one in table.name.format");
         }
         for (TableName name : names) {
@@ -125,12 +125,12 @@ final class Tables {
                 Table made = dialect.find(connection, name);
                 connection.commit();
                 if (made == null) {
-                    throw new DataException("the table " + name + " cannot be made for the topic " + topic);
+                    throw new DataException("the table " + name + " cannot be created for the topic " + topic);
                 }
                 return keep(topic, made);
             }
         }
-        throw new DataException("there is no schema " + names.getFirst().schema() + " for the table " + names.getFirst() + "; create it: CREATE SCHEMA "
+        throw new DataException("cannot find schema " + names.getFirst().schema() + " for the table " + names.getFirst() + "; create it: CREATE SCHEMA "
                 + TableName.quote(names.getFirst().schema()));
     }
 
@@ -147,7 +147,7 @@ final class Tables {
             }
         } catch (DataException e) {
             // Rows that need none of the columns can be written all the same; the others tell what they lack.
-            LOG.warn("table {} gets no columns for the topic {}: {}", table.name(), topic, e.getMessage());
+            LOG.warn("cannot add columns to table {} for the topic {}: {}", table.name(), topic, e.getMessage());
             return table;
         }
         clear();
@@ -179,7 +179,7 @@ final class Tables {
             if (dialect.faultOfDefinition(e) == Fault.SERVER) {
                 throw e;
             }
-            throw new DataException("the table cannot be made or changed for the topic: " + e.getMessage(), e);
+            throw new DataException("the table cannot be created or altered for the topic: " + e.getMessage(), e);
         }
     }
 }

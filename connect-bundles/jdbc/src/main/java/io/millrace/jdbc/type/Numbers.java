@@ -52,7 +52,7 @@ final class Numbers {
         try {
             return new BigDecimal(text);
         } catch (NumberFormatException e) {
-            throw new DataException("value " + Literal.shown(text) + " is no number; if it has the bytes of a decimal, which do not say the scale without a schema, set "
+            throw new DataException("value " + Literal.shown(text) + " is not a number; if it is a binary decimal, whose scale is unknown without a schema, set "
                     + "decimal.format=NUMERIC for the JSON converter that writes it (Debezium: decimal.handling.mode=string)", e);
         }
     }
@@ -61,7 +61,7 @@ final class Numbers {
         return value instanceof Boolean flag ? flag : switch (value.toString().toLowerCase(Locale.ROOT)) {
             case "true", "t", "1" -> true;
             case "false", "f", "0" -> false;
-            default -> throw new NumberFormatException("no boolean");
+            default -> throw new NumberFormatException("not a boolean");
         };
     }
 }

@@ -71,8 +71,8 @@ final class Times {
 
     private static void require(boolean fits, Number number, String unit, String type) {
         if (!fits) {
-            throw new DataException("value " + number + " without a schema is taken for " + unit + " and does not fit type " + type
-                    + "; send a text such as 2026-03-01T10:11:12Z (Debezium: time.precision.mode=isostring), or records with a schema");
+            throw new DataException("value " + number + " has no schema, is interpreted as " + unit + " and does not fit type " + type
+                    + "; send a string such as 2026-03-01T10:11:12Z (Debezium: time.precision.mode=isostring), or records with a schema");
         }
     }
 

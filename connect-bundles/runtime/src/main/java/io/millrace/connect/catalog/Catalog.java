@@ -191,7 +191,7 @@ public final class Catalog {
         private static final long serialVersionUID = 1L;
 
         private AmbiguousAliasException(String alias, Set<String> classes) {
-            super("More than one class is meant by " + alias + ": " + String.join(", ", classes) + "; name one in full");
+            super("More than one class matches " + alias + ": " + String.join(", ", classes) + "; use the fully qualified class name");
         }
     }
 
@@ -201,8 +201,8 @@ public final class Catalog {
         private static final long serialVersionUID = 1L;
 
         private NoSuchVersionException(String name, VersionRequirement version, Collection<String> there) {
-            super("no version of " + name + " is as required by '" + version + "', there is " + String.join(", ", there)
-                    + "; install one beside, or change the requirement");
+            super("no version of " + name + " matches '" + version + "', installed: " + String.join(", ", there)
+                    + "; install a matching version side by side, or change the requirement");
         }
     }
 }

@@ -83,6 +83,6 @@ public final class Isolated {
                 return "at " + frame;
             }
         }
-        return frames.length == 0 ? "at its end" : "at " + frames[0];
+        return frames.length == 0 ? "about to finish" : "at " + frames[0];
     }
 }

@@ -27,7 +27,7 @@ public record Provided(Plugin plugin, String className) {
         try (var _ = PluginScope.of(loader())) {
             return plugin == null ? Stock.load(other) : plugin.load(other);
         } catch (ReflectiveOperationException | LinkageError e) {
-            throw new ConnectException(other + " cannot be loaded beside " + className + ": " + e, e);
+            throw new ConnectException(other + " cannot be loaded from the plugin of " + className + ": " + e, e);
         }
     }
 
@@ -36,11 +36,11 @@ public record Provided(Plugin plugin, String className) {
         try (var _ = PluginScope.of(loader())) {
             Class<?> loaded = plugin == null ? Stock.load(className) : plugin.load(className);
             if (!type.isAssignableFrom(loaded)) {
-                throw new ConnectException(className + " is no " + type.getName() + "; name a class that is one");
+                throw new ConnectException(className + " is not a " + type.getName() + "; configure a class of that type");
             }
             return type.cast(loaded.getDeclaredConstructor().newInstance());
         } catch (InvocationTargetException e) {
-            throw new ConnectException(className + " cannot be made: " + e.getCause(), e.getCause());
+            throw new ConnectException(className + " cannot be instantiated: " + e.getCause(), e.getCause());
         } catch (ReflectiveOperationException | LinkageError e) {
             throw new ConnectException(className + " cannot be loaded: " + (e.getCause() == null ? e : e + ": " + e.getCause()), e);
         }

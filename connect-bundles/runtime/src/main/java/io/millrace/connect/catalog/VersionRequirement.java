@@ -97,7 +97,7 @@ public final class VersionRequirement {
     }
 
     private static IllegalArgumentException wrong(String given) {
-        return new IllegalArgumentException("'" + given + "' is no version requirement; write one version, a range such as [1.0,2.0), or latest");
+        return new IllegalArgumentException("'" + given + "' is not a valid version requirement; use a single version, a range such as [1.0,2.0), or latest");
     }
 
     boolean isNone() {

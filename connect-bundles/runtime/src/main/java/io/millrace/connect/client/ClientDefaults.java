@@ -19,11 +19,11 @@ public record ClientDefaults(Map<String, String> producer, Map<String, String> c
     private static final Logger LOG = LoggerFactory.getLogger(ClientDefaults.class);
     /** What all connectors together cannot have. */
     private static final Map<String, String> REFUSED = Map.of(
-            "bootstrap.servers", "tasks work with this node; for one connector there is producer.override.bootstrap.servers",
-            "group.id", "every sink connector has a group of its own; for one connector there is consumer.override.group.id",
-            "group.instance.id", "every task has one of its own",
-            "transactional.id", "every task has one of its own",
-            "client.id", "every task has one of its own");
+            "bootstrap.servers", "tasks connect to this node; for a single connector, set producer.override.bootstrap.servers",
+            "group.id", "every sink connector has its own group; for a single connector, set consumer.override.group.id",
+            "group.instance.id", "every task has its own",
+            "transactional.id", "every task has its own",
+            "client.id", "every task has its own");
 
     /** @throws ConfigException if a value is wrong, or one that not all connectors can have */
     public ClientDefaults {
@@ -41,7 +41,7 @@ public record ClientDefaults(Map<String, String> producer, Map<String, String> c
             }
             ConfigDef.ConfigKey known = def.configKeys().get(each.getKey());
             if (known == null) {
-                LOG.warn("{}{} is no setting of Kafka's client; it is given to those who may know it", prefix, each.getKey());
+                LOG.warn("{}{} is not a known Kafka client setting; it is passed to the clients anyway", prefix, each.getKey());
                 continue;
             }
             try {
@@ -50,7 +50,7 @@ public record ClientDefaults(Map<String, String> producer, Map<String, String> c
                     known.validator.ensureValid(prefix + each.getKey(), value);
                 }
             } catch (ConfigException e) {
-                throw new ConfigException(e.getMessage() + "; it is in this node's configuration");
+                throw new ConfigException(e.getMessage() + "; correct it in this node's configuration");
             }
         }
         return Map.copyOf(checked);

@@ -97,7 +97,7 @@ public final class KafkaClients {
             while (root.getCause() != null) {
                 root = root.getCause();
             }
-            throw new ConnectException("the client " + clientId + " cannot be made: " + root + "; correct its settings", e);
+            throw new ConnectException("cannot create client " + clientId + ": " + root + "; correct its settings", e);
         }
     }
 

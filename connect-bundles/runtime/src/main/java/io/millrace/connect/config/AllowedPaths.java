@@ -23,10 +23,10 @@ final class AllowedPaths {
     /** @throws ConfigException if it may not be read: it is not allowed, or, such as {@code /dev/zero}, more than a configuration */
     void check(Path file) {
         if (!allowed.isEmpty() && allowed.stream().noneMatch(real(file)::startsWith)) {
-            throw new ConfigException(file + " may not be read; allowed.paths are " + allowed);
+            throw new ConfigException(file + " may not be read; it is outside allowed.paths " + allowed);
         }
         if (Files.exists(file) && !(Files.isRegularFile(file) && file.toFile().length() <= MOST_BYTES)) {
-            throw new ConfigException(file + " may not be read; it is not a file, or has more than " + (MOST_BYTES >> 20) + " MB");
+            throw new ConfigException(file + " may not be read; it is not a file, or is larger than " + (MOST_BYTES >> 20) + " MB");
         }
     }
 

@@ -58,13 +58,13 @@ public final class ConnectorConfig {
                 .define(NAME, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, new ConfigDef.NonEmptyStringWithoutControlChars(), Importance.HIGH,
                         "Globally unique name of this connector.", COMMON, 1, ConfigDef.Width.MEDIUM, "Connector name")
                 .define(CONNECTOR_CLASS, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH,
-                        "Class of the connector: in full, or its simple name with or without \"Connector\" at the end.",
+                        "Class of the connector: fully qualified, or the simple name with or without the suffix \"Connector\".",
                         COMMON, 2, ConfigDef.Width.LONG, "Connector class");
         version(def, CONNECTOR_VERSION, "connector", Importance.MEDIUM, 3, ConfigDef.Width.MEDIUM);
         def.define(TASKS_MAX, Type.INT, 1, ConfigDef.Range.atLeast(1), Importance.HIGH,
-                        "How many tasks the connector may have at most.", COMMON, 4, ConfigDef.Width.SHORT, "Tasks max")
+                        "Maximum number of tasks for the connector.", COMMON, 4, ConfigDef.Width.SHORT, "Tasks max")
                 .define("tasks.max.enforce", Type.BOOLEAN, true, Importance.LOW,
-                        "Whether a connector that makes more tasks than tasks.max fails.", COMMON, 5, ConfigDef.Width.SHORT, "Enforce tasks max");
+                        "Whether a connector that generates more tasks than tasks.max fails.", COMMON, 5, ConfigDef.Width.SHORT, "Enforce tasks max");
         converter(def, KEY_CONVERTER, DEFAULT_CONVERTER, "key", 6);
         converter(def, VALUE_CONVERTER, DEFAULT_CONVERTER, "value", 8);
         converter(def, HEADER_CONVERTER, DEFAULT_HEADER_CONVERTER, "header", 10);
@@ -75,19 +75,19 @@ public final class ConnectorConfig {
                 .define("config.action.reload", Type.STRING, "restart", ValidString.in("none", "restart"), Importance.LOW,
                         "What to do when a configuration variable changes.", COMMON, 14, ConfigDef.Width.MEDIUM, "Reload Action")
                 .define("millrace.threads", Type.STRING, "platform", ValidString.in("virtual", "platform"), Importance.LOW,
-                        "Kind of thread that tasks run on. A task that spins on a virtual one takes a carrier from the whole platform.", COMMON, 15, ConfigDef.Width.SHORT, "Threads")
+                        "Kind of thread that tasks run on. A task that spins on a virtual thread occupies a carrier thread that the whole platform shares.", COMMON, 15, ConfigDef.Width.SHORT, "Threads")
                 .define("errors.retry.timeout", Type.LONG, 0L, Importance.MEDIUM,
-                        "How long a failed conversion or transformation is tried again, in milliseconds; -1 for ever.",
+                        "How long a failed conversion or transformation is retried, in milliseconds; -1 for no limit.",
                         ERRORS, 1, ConfigDef.Width.MEDIUM, "Retry Timeout for Errors")
                 .define("errors.retry.delay.max.ms", Type.LONG, 60_000L, Importance.MEDIUM,
-                        "Longest pause between such tries.", ERRORS, 2, ConfigDef.Width.MEDIUM, "Maximum Delay Between Retries for Errors")
+                        "Maximum backoff between retries, in milliseconds.", ERRORS, 2, ConfigDef.Width.MEDIUM, "Maximum Delay Between Retries for Errors")
                 .define("errors.tolerance", Type.STRING, "none", ValidString.in("none", "all"), Importance.MEDIUM,
                         "none: the first error fails the task. all: records with errors are skipped.",
                         ERRORS, 3, ConfigDef.Width.SHORT, "Error Tolerance")
                 .define("errors.log.enable", Type.BOOLEAN, false, Importance.MEDIUM,
                         "Whether errors are logged.", ERRORS, 4, ConfigDef.Width.SHORT, "Log Errors")
                 .define("errors.log.include.messages", Type.BOOLEAN, false, Importance.MEDIUM,
-                        "Whether a logged error says which record failed.", ERRORS, 5, ConfigDef.Width.SHORT, "Log Error Details");
+                        "Whether a logged error identifies the failed record.", ERRORS, 5, ConfigDef.Width.SHORT, "Log Error Details");
         return sink ? sink(def) : source(def);
     }
 
@@ -100,7 +100,7 @@ public final class ConnectorConfig {
 
     private static void version(ConfigDef def, String key, String what, Importance importance, int order, ConfigDef.Width width) {
         def.define(key, Type.STRING, null, ConnectorConfig::checkVersion, importance,
-                "Version of the " + what + " to use: one, a range such as [1.0,2.0), or latest.", COMMON, order, width,
+                "Version of the " + what + " to use: a single version, a range such as [1.0,2.0), or latest.", COMMON, order, width,
                 Character.toUpperCase(what.charAt(0)) + what.substring(1) + " version");
     }
 
@@ -123,32 +123,32 @@ public final class ConnectorConfig {
                 .define(TOPICS, Type.LIST, List.of(), Importance.HIGH,
                         "Topics to consume.", COMMON, 4, ConfigDef.Width.LONG, "Topics")
                 .define(TOPICS_REGEX, Type.STRING, "", ConnectorConfig::checkPattern, Importance.HIGH,
-                        "Pattern of the names of the topics to consume; instead of topics.", COMMON, 4, ConfigDef.Width.LONG, "Topics regex")
+                        "Regular expression for the topics to consume; an alternative to topics.", COMMON, 4, ConfigDef.Width.LONG, "Topics regex")
                 .define(DLQ_TOPIC, Type.STRING, "", Importance.MEDIUM,
-                        "Topic for records that failed; none if empty.", ERRORS, 6, ConfigDef.Width.MEDIUM, "Dead Letter Queue Topic Name")
+                        "Dead letter queue topic for failed records; none if empty.", ERRORS, 6, ConfigDef.Width.MEDIUM, "Dead Letter Queue Topic Name")
                 .define("errors.deadletterqueue.topic.replication.factor", Type.SHORT, (short) 3, Importance.MEDIUM,
-                        "Replication factor of that topic when it is made.", ERRORS, 7, ConfigDef.Width.MEDIUM,
+                        "Replication factor of the dead letter queue topic, if it has to be created.", ERRORS, 7, ConfigDef.Width.MEDIUM,
                         "Dead Letter Queue Topic Replication Factor")
                 .define("errors.deadletterqueue.context.headers.enable", Type.BOOLEAN, false, Importance.MEDIUM,
-                        "Whether headers tell why and where a record failed.", ERRORS, 8, ConfigDef.Width.MEDIUM, "Enable Error Context Headers");
+                        "Whether dead letter records get headers with the cause and origin of the error.", ERRORS, 8, ConfigDef.Width.MEDIUM, "Enable Error Context Headers");
     }
 
     private static ConfigDef source(ConfigDef def) {
         return def
                 .define("topic.creation.groups", Type.LIST, List.of(), Importance.LOW,
-                        "Groups of settings for topics that the connector makes (KIP-158).", "Topic Creation", 1, ConfigDef.Width.LONG,
+                        "Groups of settings for topics that the connector creates (KIP-158).", "Topic Creation", 1, ConfigDef.Width.LONG,
                         "Topic Creation Groups")
                 .define(EXACTLY_ONCE, Type.STRING, "requested", ConfigDef.CaseInsensitiveValidString.in("requested", "required"), Importance.MEDIUM,
-                        "required: refuse to start a connector that cannot deliver exactly once.",
+                        "required: reject a connector that does not support exactly-once delivery.",
                         "Exactly Once Support", 2, ConfigDef.Width.SHORT, "Exactly once support")
                 .define(TRANSACTION_BOUNDARY, Type.STRING, "poll", ConfigDef.CaseInsensitiveValidString.in("poll", "interval", "connector"),
-                        Importance.MEDIUM, "What ends a transaction: what was polled, a time interval, or the connector.",
+                        Importance.MEDIUM, "Where a transaction ends: after each poll, after a time interval, or where the connector decides.",
                         "Exactly Once Support", 3, ConfigDef.Width.SHORT, "Transaction Boundary")
                 .define(TRANSACTION_INTERVAL, Type.LONG, null, ConnectorConfig::checkInterval, Importance.LOW,
-                        "Length of that interval; by default the node's offset.flush.interval.ms.",
+                        "Transaction interval in milliseconds for transaction.boundary=interval; defaults to the node's offset.flush.interval.ms.",
                         "Exactly Once Support", 4, ConfigDef.Width.SHORT, "Transaction boundary interval")
                 .define("offsets.storage.topic", Type.STRING, null, Importance.LOW,
-                        "Not used: offsets of all connectors are in one topic.", "offsets.topic", 1, ConfigDef.Width.LONG, "Offsets topic");
+                        "Not used: the offsets of all connectors are stored in one topic.", "offsets.topic", 1, ConfigDef.Width.LONG, "Offsets topic");
     }
 
     private static void checkPattern(String key, Object value) {

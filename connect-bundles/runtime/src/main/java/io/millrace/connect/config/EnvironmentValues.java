@@ -15,7 +15,7 @@ record EnvironmentValues(UnaryOperator<String> environment, Pattern allowed) imp
         Map<String, String> values = new HashMap<>();
         for (String name : names) {
             if (!allowed.matcher(name).matches()) {
-                throw new ConfigException("environment variable " + name + " may not be read; allowlist.pattern is " + allowed);
+                throw new ConfigException("environment variable " + name + " may not be read; it does not match allowlist.pattern " + allowed);
             }
             values.put(name, environment.apply(name));
         }

@@ -46,8 +46,8 @@ final class ExactlyOnceSettings {
         try {
             ExactlyOnceSupport answer = connector.exactlyOnceSupport(config);
             if (answer == null) {
-                support.addErrorMessage("The connector does not say whether it supports exactly-once delivery; find out from its documentation, "
-                        + "then set " + ConnectorConfig.EXACTLY_ONCE + " to requested, which does not ask the connector");
+                support.addErrorMessage("The connector does not declare whether it supports exactly-once delivery; check its documentation, "
+                        + "then set " + ConnectorConfig.EXACTLY_ONCE + " to requested, which skips this check");
             } else if (answer != ExactlyOnceSupport.SUPPORTED) {
                 support.addErrorMessage("The connector does not support exactly-once semantics with the provided configuration.");
             }
@@ -60,7 +60,7 @@ final class ExactlyOnceSettings {
         try {
             ConnectorTransactionBoundaries answer = connector.canDefineTransactionBoundaries(config);
             if (answer == null) {
-                boundary.addErrorMessage("The connector does not say whether it defines transactions (canDefineTransactionBoundaries() returns null), "
+                boundary.addErrorMessage("The connector does not declare whether it defines transactions (canDefineTransactionBoundaries() returns null), "
                         + "so it cannot be used with " + ConnectorConfig.TRANSACTION_BOUNDARY + "=connector");
             } else if (answer != ConnectorTransactionBoundaries.SUPPORTED) {
                 boundary.addErrorMessage("The connector does not support connector-defined transaction boundaries with the given configuration. "

@@ -14,7 +14,7 @@ record FolderValues(Path base, AllowedPaths allowed) implements ValueSource {
     @Override
     public Values get(String path, Set<String> names) {
         if (path.isEmpty()) {
-            throw new ConfigException("a folder variable has the form ${dir:FOLDER:FILE}");
+            throw new ConfigException("a directory variable has the form ${dir:DIRECTORY:FILE}");
         }
         Map<String, String> values = new HashMap<>();
         for (String name : names) {

@@ -42,7 +42,7 @@ public final class OverridePolicy {
             case "None" -> new OverridePolicy(alias, _ -> false);
             case "Principal" -> new OverridePolicy(alias, PRINCIPAL::contains);
             case "Allowlist" -> new OverridePolicy(alias, Set.copyOf(allowlist)::contains);
-            default -> throw new ConfigException(KEY, policy, "policies of one's own are not loaded; use All, None, Principal or Allowlist");
+            default -> throw new ConfigException(KEY, policy, "custom policies are not supported; use All, None, Principal or Allowlist");
         };
     }
 
@@ -71,7 +71,7 @@ public final class OverridePolicy {
         config.keySet().stream().filter(this::refuses).sorted().forEach(refused::add);
         if (!refused.isEmpty()) {
             throw new ConfigException("Client Config Overrides not allowed " + refused + ": " + refusal(refused.getFirst())
-                    + " Remove them, or have this node's " + KEY + " changed");
+                    + " Remove them, or change this node's " + KEY);
         }
     }
 }

@@ -25,16 +25,16 @@ record ProvidedValues(String name, String className, Map<String, String> setting
     @Override
     public Values get(String path, Set<String> names) {
         Provided provided = catalog.find(EnumSet.of(Kind.CONFIG_PROVIDER), className).map(Catalog.Entry::provided)
-                .orElseThrow(() -> new ConfigException("config provider " + name + ": there is no class " + className + "; install its plugin"));
+                .orElseThrow(() -> new ConfigException("config provider " + name + ": class " + className + " was not found; install its plugin"));
         try {
             return Isolated.call("config-provider-" + name, provided.loader(), limit, () -> ask(provided, path, names));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ConnectException("interrupted while config provider " + name + " was asked", e);
+            throw new ConnectException("interrupted while calling config provider " + name, e);
         } catch (ConfigException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw new ConfigException("config provider " + name + " fails: " + e);
+            throw new ConfigException("config provider " + name + " failed: " + e);
         }
     }
 

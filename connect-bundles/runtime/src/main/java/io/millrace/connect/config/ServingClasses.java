@@ -166,7 +166,7 @@ final class ServingClasses {
                 .define(prefix + "type", Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "Class of the " + kind.word() + " " + alias + ".",
                         group, 0, Width.LONG, what + " type for " + alias)
                 .define(prefix + ConnectorConfig.PLUGIN_VERSION, Type.STRING, null, ConnectorConfig::checkVersion, Importance.HIGH,
-                        "Version of the class to use: one, a range such as [1.0,2.0), or latest.", group, 1, Width.LONG, what + " version for " + alias);
+                        "Version of the class to use: a single version, a range such as [1.0,2.0), or latest.", group, 1, Width.LONG, what + " version for " + alias);
         settings.define(def, config);
         String type = config.get(prefix + "type");
         int order = 2;
@@ -201,13 +201,13 @@ final class ServingClasses {
 
     private void predicateOf(String prefix, String group, int order) {
         settings.define(new ConfigDef()
-                .define(prefix + "negate", Type.BOOLEAN, false, Importance.MEDIUM, "Whether the predicate must be false.", group, order, Width.NONE, "negate")
-                .define(prefix + "predicate", Type.STRING, null, Importance.MEDIUM, "Alias of the predicate that decides.",
+                .define(prefix + "negate", Type.BOOLEAN, false, Importance.MEDIUM, "Whether the predicate is negated.", group, order, Width.NONE, "negate")
+                .define(prefix + "predicate", Type.STRING, null, Importance.MEDIUM, "Alias of the predicate that selects the records to transform.",
                         group, order + 1, Width.NONE, "predicate"), config);
         String predicate = config.get(prefix + "predicate");
         Object predicates = settings.value(ConnectorConfig.PREDICATES).value();
         if (predicate != null && !(predicates instanceof List<?> known && known.contains(predicate))) {
-            settings.value(prefix + "predicate").addErrorMessage("there is no predicate " + predicate + " in the list predicates");
+            settings.value(prefix + "predicate").addErrorMessage("predicate " + predicate + " is not listed in the setting predicates");
         } else if (predicate == null && config.get(prefix + "negate") != null) {
             settings.value(prefix + "negate").addErrorMessage("Config '" + prefix + "negate' was provided but there is no config '" + prefix
                     + "predicate' defining a predicate to be negated.");

@@ -178,19 +178,19 @@ public final class Validation {
             Connector connector = provided.instantiate(Connector.class);
             ConfigDef def = connector.config();
             if (def == null) {
-                throw new ConnectException(provided.className() + ".config() must return a definition, but returns null");
+                throw new ConnectException(provided.className() + ".config() must return a definition, but returned null");
             }
             Config validated = connector.validate(config);
             if (validated == null) {
-                throw new ConnectException(provided.className() + ".validate() must return a result, but returns null");
+                throw new ConnectException(provided.className() + ".validate() must return a result, but returned null");
             }
             settings.define(def.configKeys().values(), validated.configValues());
             if (connector instanceof SourceConnector source) {
                 new ExactlyOnceSettings(settings, rules.exactlyOnce()).check(source, config);
             }
         } catch (LinkageError e) {
-            throw new ConnectException(provided.className() + " cannot say what it is to be set to: " + e + "; its plugin lacks a class or has another"
-                    + " version of it, install it with all it needs", e);
+            throw new ConnectException(provided.className() + " cannot provide its configuration definition: " + e + "; its plugin lacks a class or has another"
+                    + " version of it, so install the plugin with all its dependencies", e);
         }
     }
 

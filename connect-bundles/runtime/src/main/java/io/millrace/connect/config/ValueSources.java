@@ -47,7 +47,7 @@ final class ValueSources {
             Map<String, String> owner = dot < 0 ? null : own.get(key.substring(0, dot));
             String rest = key.substring(dot + 1);
             if (owner == null || !rest.equals(CLASS) && !rest.startsWith(PARAMETER)) {
-                throw new ConfigException(KEY + "." + key, value, "it has the form " + KEY + ".NAME.class or " + KEY + ".NAME.param.KEY, with a NAME of " + wanted);
+                throw new ConfigException(KEY + "." + key, value, "the setting must have the form " + KEY + ".NAME.class or " + KEY + ".NAME.param.KEY, where NAME is one of " + wanted);
             }
             owner.put(rest, value);
         });
@@ -77,7 +77,7 @@ final class ValueSources {
     private static String only(String name, Map<String, String> parameters, String known) {
         parameters.forEach((key, value) -> {
             if (!key.equals(known)) {
-                throw new ConfigException(KEY + "." + name + "." + PARAMETER + key, value, "it knows " + known + " only");
+                throw new ConfigException(KEY + "." + name + "." + PARAMETER + key, value, "this provider supports only " + known);
             }
         });
         return parameters.getOrDefault(known, "");
@@ -87,7 +87,7 @@ final class ValueSources {
         try {
             return Pattern.compile(regex.isEmpty() ? ".*" : regex);
         } catch (PatternSyntaxException e) {
-            throw new ConfigException(KEY + "." + name + "." + PARAMETER + "allowlist.pattern", regex, "it is no regular expression: " + e.getMessage());
+            throw new ConfigException(KEY + "." + name + "." + PARAMETER + "allowlist.pattern", regex, "invalid regular expression: " + e.getMessage());
         }
     }
 }

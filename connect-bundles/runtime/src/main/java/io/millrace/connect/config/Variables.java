@@ -116,7 +116,7 @@ public final class Variables {
         for (Occurrence one : found) {
             String value = known.get(one.group()).values().get(one.name());
             if (value == null) {
-                throw new ConfigException(one.key(), one.value(), one.text() + " stands for nothing; set it or correct the name");
+                throw new ConfigException(one.key(), one.value(), one.text() + " cannot be resolved; set it or correct the name");
             }
             secrets.putIfAbsent(value, one.text());
             byText.put(one.text(), value);

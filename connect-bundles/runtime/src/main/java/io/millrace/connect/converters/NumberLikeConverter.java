@@ -40,7 +40,7 @@ abstract class NumberLikeConverter<T> extends StandIn {
         try {
             return new SchemaAndValue(schema, deserializer.deserialize(topic, bytes));
         } catch (SerializationException e) {
-            throw new DataException(topic + ": " + bytes.length + " bytes are no " + type.getSimpleName()
+            throw new DataException(topic + ": " + bytes.length + " bytes are not a valid " + type.getSimpleName()
                     + "; choose the converter that fits the data", e);
         }
     }

@@ -29,8 +29,8 @@ public final class ConnectMeters implements MeterSource {
     private static final double MICROS_IN_MS = 1e-3;
     private static final String WORKER = "connect-worker-metrics";
 
-    private static final Meter CONNECTORS = gauge(WORKER, "connector-count", "Connectors of this node.");
-    private static final Meter TASKS = gauge(WORKER, "task-count", "Tasks of this node.");
+    private static final Meter CONNECTORS = gauge(WORKER, "connector-count", "Connectors on this node.");
+    private static final Meter TASKS = gauge(WORKER, "task-count", "Tasks on this node.");
     private static final Meter STATE = Meter.state("kafka_connect_connector_metrics_status", "1 for the state a connector is in.")
             .as("kafka.connect:type=connector-metrics,connector={connector}#status");
     private static final Meter CLASS = Meter.state("kafka_connect_connector_metrics_connector_class", "A connector's class.")
@@ -74,38 +74,38 @@ public final class ConnectMeters implements MeterSource {
 
     static {
         String every = "connector-task-metrics";
-        EVERY.summary(every, "batch-size-*", "Records of a batch delivered.", 1, TaskCounters::batchSizes);
-        EVERY.summary(every, "offset-commit-*-time-ms", "Commits, of a source with its records.", MICROS_IN_MS, TaskCounters::commitTimes);
+        EVERY.summary(every, "batch-size-*", "Records per delivered batch.", 1, TaskCounters::batchSizes);
+        EVERY.summary(every, "offset-commit-*-time-ms", "Commit time; for a source this includes its records.", MICROS_IN_MS, TaskCounters::commitTimes);
         EVERY.counter(every, "offset-commit-*", "Commits.", TaskCounters::commits);
         EVERY.counter(every, "offset-commit-failure-*", "Commits that failed.", TaskCounters::failedCommits);
         EVERY.counter(every, "delivered-bytes-*", "Bytes of keys and values delivered.", TaskCounters::deliveredBytes);
-        EVERY.summary(every, "convert-batch-*-time-ms", "Converters and transformations, a batch.", MICROS_IN_MS, TaskCounters::conversionTimes);
+        EVERY.summary(every, "convert-batch-*-time-ms", "Time per batch in converters and transformations.", MICROS_IN_MS, TaskCounters::conversionTimes);
 
         String source = "source-task-metrics";
-        SOURCE.counter(source, "source-record-poll-*", "Records that the connector's class gave.", TaskCounters::taken);
+        SOURCE.counter(source, "source-record-poll-*", "Records returned by poll().", TaskCounters::taken);
         SOURCE.counter(source, "source-record-write-*", "Records written and committed.", TaskCounters::delivered);
         SOURCE.gauge(source, "source-record-active-count", "Records polled and not yet committed.", task -> Math.max(0, task.taken() - task.delivered()));
-        SOURCE.summary(source, "poll-batch-*-time-ms", "Calls of poll() that brought something.", MICROS_IN_MS, TaskCounters::pluginTimes);
+        SOURCE.summary(source, "poll-batch-*-time-ms", "Time of poll() calls that returned records.", MICROS_IN_MS, TaskCounters::pluginTimes);
 
         String sink = "sink-task-metrics";
         SINK.counter(sink, "sink-record-read-*", "Records read from Kafka.", TaskCounters::taken);
-        SINK.counter(sink, "sink-record-send-*", "Records that put() took.", TaskCounters::delivered);
+        SINK.counter(sink, "sink-record-send-*", "Records accepted by put().", TaskCounters::delivered);
         SINK.gauge(sink, "sink-record-active-count", "Records read and neither put nor dropped.",
                 task -> Math.max(0, task.taken() - task.delivered() - task.skippedRecords()));
-        SINK.gauge(sink, "partition-count", "Partitions that the task has.", TaskCounters::partitions);
-        SINK.gauge(sink, "sink-record-lag", "Records between the task and the end of its partitions; -1 until it is known.", TaskCounters::lag);
-        SINK.summary(sink, "put-batch-*-time-ms", "Calls of put().", MICROS_IN_MS, TaskCounters::pluginTimes);
+        SINK.gauge(sink, "partition-count", "Partitions assigned to the task.", TaskCounters::partitions);
+        SINK.gauge(sink, "sink-record-lag", "Lag of the task in records, over all its partitions; -1 until it is known.", TaskCounters::lag);
+        SINK.summary(sink, "put-batch-*-time-ms", "Time of put() calls.", MICROS_IN_MS, TaskCounters::pluginTimes);
 
         String error = "task-error-metrics";
         EVERY.counter(error, "total-errors", "Failures of any kind.", TaskCounters::errors);
         EVERY.counter(error, "total-record-failures", "Records that failed in a converter, a transformation or the connector's class.",
                 TaskCounters::failedRecords);
-        EVERY.counter(error, "total-record-errors", "As total-record-failures.", TaskCounters::failedRecords);
+        EVERY.counter(error, "total-record-errors", "Same as total-record-failures.", TaskCounters::failedRecords);
         EVERY.counter(error, "total-records-skipped", "Records dropped because errors are tolerated.", TaskCounters::skippedRecords);
-        EVERY.counter(error, "total-retries", "Calls of put() that were repeated.", TaskCounters::retries);
+        EVERY.counter(error, "total-retries", "Calls of put() that were retried.", TaskCounters::retries);
         EVERY.counter(error, "total-errors-logged", "Failed records that were logged.", TaskCounters::loggedErrors);
         EVERY.counter(error, "deadletterqueue-produce-requests", "Records sent to the dead letter topic.", TaskCounters::deadLetters);
-        EVERY.gauge(error, "last-error-timestamp", "Milliseconds since 1970 of the last failure; 0 for none.", TaskCounters::lastErrorMs);
+        EVERY.gauge(error, "last-error-timestamp", "Time of the last failure in epoch milliseconds; 0 for none.", TaskCounters::lastErrorMs);
     }
 
     private static String name(String type, String attribute) {

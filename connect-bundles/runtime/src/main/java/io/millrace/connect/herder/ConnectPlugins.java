@@ -50,15 +50,15 @@ public final class ConnectPlugins implements PluginHost {
                 List<String> errors = errors(after, connector);
                 // What is wrong with the running version as well is not the candidate's fault: a database that is away, for one.
                 if (!errors.isEmpty() && errors(herder.node().catalog(), connector).isEmpty()) {
-                    throw new PluginException(candidate + ": connector " + connector.name() + " cannot run from it: " + String.join("; ", errors));
+                    throw new PluginException(candidate + ": connector " + connector.name() + " cannot run on this version: " + String.join("; ", errors));
                 }
             } catch (HttpError e) {
-                throw new PluginException(candidate + ": connector " + connector.name() + " cannot run from it: " + e.getMessage());
+                throw new PluginException(candidate + ": connector " + connector.name() + " cannot run on this version: " + e.getMessage());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new PluginException(candidate + ": interrupted while validating");
             } catch (RuntimeException | LinkageError e) {
-                throw new PluginException(candidate + ": connector " + connector.name() + " cannot run from it: " + e);
+                throw new PluginException(candidate + ": connector " + connector.name() + " cannot run on this version: " + e);
             }
         }
     }
@@ -75,9 +75,9 @@ public final class ConnectPlugins implements PluginHost {
             move(moved, current, candidate);
             Optional<String> problem = awaitHealth(moved);
             if (problem.isPresent()) {
-                LOG.warn("{} is not healthy and goes: {}", candidate, problem.get());
+                LOG.warn("{} is unhealthy, rolling back: {}", candidate, problem.get());
                 move(moved, candidate, current);
-                throw new PluginException(candidate + ": " + problem.get() + "; " + current + " runs again");
+                throw new PluginException(candidate + ": " + problem.get() + "; rolled back to " + current);
             }
             LOG.info("{} connector(s) handed over from {} to {} in {} ms", moved.size(), current, candidate,
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
@@ -123,7 +123,7 @@ public final class ConnectPlugins implements PluginHost {
                 return Optional.empty();
             }
             if (!allWell && ms >= HEALTHY_WITHIN_MS) {
-                return Optional.of("its tasks do not run after " + HEALTHY_WITHIN_MS + " ms");
+                return Optional.of("its tasks are not running after " + HEALTHY_WITHIN_MS + " ms");
             }
             Thread.sleep(LOOK_MS);
         }

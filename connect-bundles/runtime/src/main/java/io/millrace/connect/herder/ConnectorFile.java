@@ -46,7 +46,7 @@ record ConnectorFile(String name, Map<String, String> config, TargetState initia
     static List<ConnectorFile> parse(TextFile file, Consumer<String> remark) {
         String text = file.content();
         String first = text.lines().map(String::strip).filter(line -> !line.isEmpty() && !COMMENT.matcher(line).matches()).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("it is empty; it should have the form {\"name\": \"...\", \"config\": {...}}"));
+                .orElseThrow(() -> new IllegalArgumentException("the file is empty; it should have the form {\"name\": \"...\", \"config\": {...}}"));
         if (PROPERTY.matcher(first).matches()) {
             Map<String, String> properties = file.properties();
             return List.of(of(properties.get("name"), properties, TargetState.STARTED));
@@ -69,7 +69,7 @@ record ConnectorFile(String name, Map<String, String> config, TargetState initia
             if (!e.getOriginalMessage().startsWith("Duplicate field")) {
                 throw new IllegalArgumentException(place(e) + e.getOriginalMessage(), e);
             }
-            remark.accept(place(e) + e.getOriginalMessage() + "; the last one counts");
+            remark.accept(place(e) + e.getOriginalMessage() + "; the last one is used");
         }
         try {
             return read(JSON, text);
@@ -94,7 +94,7 @@ record ConnectorFile(String name, Map<String, String> config, TargetState initia
 
     private static ConnectorFile of(JsonNode json, Consumer<String> remark) {
         if (!json.isObject()) {
-            throw new IllegalArgumentException("a connector must have the form {\"name\": \"...\", \"config\": {...}}, and is " + json.getNodeType());
+            throw new IllegalArgumentException("a connector must have the form {\"name\": \"...\", \"config\": {...}}, but is " + json.getNodeType());
         }
         String name = json.path("name").isValueNode() && !json.path("name").isNull() ? json.path("name").asText() : null;
         if (!json.path("config").isObject()) {
@@ -105,12 +105,12 @@ record ConnectorFile(String name, Map<String, String> config, TargetState initia
         unknown.removeAll(REQUEST);
         unknown.removeAll(REPORTED);
         if (!unknown.isEmpty()) {
-            remark.accept("connector " + name + ": " + String.join(", ", unknown) + " beside \"config\" is not used; settings belong into it");
+            remark.accept("connector " + name + ": " + String.join(", ", unknown) + " is outside \"config\" and is ignored; move settings into \"config\"");
         }
         Map<String, String> config = strings(json.get("config"));
         String inside = config.get("name");
         if (name != null && inside != null && !inside.strip().equals(name.strip())) {
-            throw new IllegalArgumentException("the connector is called " + name + " and in its \"config\" " + inside + "; leave one of them out");
+            throw new IllegalArgumentException("the connector is named " + name + " but its \"config\" has the name " + inside + "; remove one of the two");
         }
         return of(name == null ? inside : name, config, initial(json.path("initial_state").asText("RUNNING")));
     }
@@ -151,7 +151,7 @@ record ConnectorFile(String name, Map<String, String> config, TargetState initia
             return String.join(",", entries);
         }
         if (value.isObject() || value.isMissingNode()) {
-            throw new IllegalArgumentException("the value of \"" + key + "\" must be a text, a number, true, false or a list of them");
+            throw new IllegalArgumentException("the value of \"" + key + "\" must be a string, a number, true, false or a list of them");
         }
         return value.isNull() ? null : value.asText();
     }

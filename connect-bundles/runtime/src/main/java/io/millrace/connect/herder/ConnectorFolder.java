@@ -49,7 +49,7 @@ public record ConnectorFolder(List<Entry> connectors, List<Finding> findings) im
                 return;
             }
             if (MISTAKEN.contains(ending)) {
-                complain(file, State.FAILED, "it is not used; the names of connector files end in .json or .properties");
+                complain(file, State.FAILED, "file ignored: connector file names must end in .json or .properties");
             }
             if (!ENDINGS.contains(ending)) {
                 return;
@@ -63,12 +63,12 @@ public record ConnectorFolder(List<Entry> connectors, List<Finding> findings) im
                 List<ConnectorFile> connectors = ConnectorFile.parse(text, remark -> complain(file, State.DEGRADED, remark));
                 connectors.forEach(connector -> add(file, connector, digest(connectors.size() == 1 ? bytes : PlainJson.write(connector.config()))));
                 if (!text.isUnicode() && connectors.stream().anyMatch(connector -> connector.config().toString().chars().anyMatch(letter -> letter > 127))) {
-                    complain(file, State.DEGRADED, "it is not in UTF-8, and letters with accents may be others than meant; save it as UTF-8");
+                    complain(file, State.DEGRADED, "the file is not valid UTF-8, so non-ASCII characters may be wrong; save it as UTF-8");
                 }
             } catch (IOException e) {
-                complain(file, State.FAILED, "it is not used, it cannot be read: " + e);
+                complain(file, State.FAILED, "file ignored: it cannot be read: " + e);
             } catch (IllegalArgumentException e) {
-                complain(file, State.FAILED, "it is not used; " + e.getMessage());
+                complain(file, State.FAILED, "file ignored: " + e.getMessage());
             }
         }
 
@@ -77,7 +77,7 @@ public record ConnectorFolder(List<Entry> connectors, List<Finding> findings) im
             if (other == null) {
                 entries.add(new Entry(file, connector, digest));
             } else {
-                complain(file, State.FAILED, "connector " + connector.name() + " is not used; there is another of that name in " + other.getFileName());
+                complain(file, State.FAILED, "connector " + connector.name() + " is ignored; a connector with the same name is defined in " + other.getFileName());
             }
         }
     }
@@ -88,7 +88,7 @@ public record ConnectorFolder(List<Entry> connectors, List<Finding> findings) im
             try (Stream<Path> files = Files.list(folder)) {
                 files.sorted().forEach(reading::read);
             } catch (IOException e) {
-                reading.complain(folder, HealthCheck.State.FAILED, "the connectors in it are not used, it cannot be read: " + e);
+                reading.complain(folder, HealthCheck.State.FAILED, "cannot read the directory, so its connectors are ignored: " + e);
             }
         }
         return new ConnectorFolder(List.copyOf(reading.entries), List.copyOf(reading.findings));

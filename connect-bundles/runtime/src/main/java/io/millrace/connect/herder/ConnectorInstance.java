@@ -103,7 +103,7 @@ final class ConnectorInstance {
         List<Map<String, String>> made = call("task-configs", () -> {
             List<Map<String, String>> configs = connector.taskConfigs(max);
             if (configs == null) {
-                throw new ConnectException(entry.provided().className() + ".taskConfigs() returns null");
+                throw new ConnectException(entry.provided().className() + ".taskConfigs() returned null");
             }
             List<Map<String, String>> copies = new ArrayList<>();
             for (Map<String, String> each : configs) {
@@ -119,7 +119,7 @@ final class ConnectorInstance {
             return copies;
         });
         if (made.size() > max && config.flag("tasks.max.enforce")) {
-            throw new ConnectException("connector " + config.name() + " makes " + made.size() + " tasks, but tasks.max is " + max
+            throw new ConnectException("connector " + config.name() + " generated " + made.size() + " tasks, but tasks.max is " + max
                     + "; raise it, or set tasks.max.enforce to false");
         }
         return made;
@@ -135,7 +135,7 @@ final class ConnectorInstance {
             }
             defined.addAll(own.names());
         } catch (RuntimeException e) {
-            LOG.debug("connector {} does not say what it can be set to", config.name(), e);
+            LOG.debug("connector {} cannot provide its configuration definition", config.name(), e);
             return List.of();
         }
         return UnknownSettings.of(config.values().keySet(), defined);
@@ -163,7 +163,7 @@ final class ConnectorInstance {
     private void checkExactlyOnce(ExactlyOnceSupport support) {
         if (support != ExactlyOnceSupport.SUPPORTED || !node.settings().exactlyOnceSource()) {
             throw new ConnectException("connector " + config.name() + " requires exactly-once delivery, but " + (support == ExactlyOnceSupport.SUPPORTED
-                    ? "exactly.once.source.support is not enabled on this node" : "its class does not say that it supports it: " + support)
+                    ? "exactly.once.source.support is not enabled on this node" : "its class does not declare support for it: " + support)
                     + "; set exactly.once.support to requested");
         }
     }
@@ -174,11 +174,11 @@ final class ConnectorInstance {
         }
         String there = "connector " + config.name() + " writes to another cluster (producer.override.bootstrap.servers)";
         if (config.requiresExactlyOnce()) {
-            throw new ConnectException(there + ", which cannot be in one transaction with the offsets kept here; set exactly.once.support to requested");
+            throw new ConnectException(there + ", so its records cannot share a transaction with the offsets stored on this cluster; set exactly.once.support to requested");
         }
         if (!config.withPrefix("topic.creation.").isEmpty() && config.withPrefix("admin.override.").get("bootstrap.servers") == null) {
             throw new ConnectException(there + ", where this node creates no topics; set admin.override.bootstrap.servers too, or create them there and "
-                    + "leave topic.creation.* out");
+                    + "remove topic.creation.*");
         }
     }
 

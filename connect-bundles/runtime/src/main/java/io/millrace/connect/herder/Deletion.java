@@ -28,12 +28,12 @@ final class Deletion {
         try {
             Optional<OwnMethods.Target> target = OwnMethods.find(connector, node);
             if (target.isEmpty()) {
-                LOG.warn("connector {} is deleted while its plugin is not here; if it made something outside, that stays", name);
+                LOG.warn("connector {} was deleted while its plugin is not installed; any external resources that it created remain", name);
             } else if (tell(name, target.get().entry().provided(), target.get().config(), LIMIT) && target.get().entry().kind() == Kind.SOURCE) {
                 Offsets.forget(node, connector);
             }
         } catch (RuntimeException e) {
-            LOG.warn("connector {} is deleted, but what it made outside may still be there: {}", name, Traces.brief(e));
+            LOG.warn("connector {} was deleted, but external resources that it created may remain: {}", name, Traces.brief(e));
         }
     }
 

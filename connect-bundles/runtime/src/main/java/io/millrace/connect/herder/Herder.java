@@ -69,7 +69,7 @@ public final class Herder implements AutoCloseable {
             if (!configs.knowsFile(name, file.digest())) {
                 configs.putConfig(name, file.connector().config());
                 configs.putTarget(name, file.connector().initial());
-                LOG.info("connector {} comes from {}", name, file.path());
+                LOG.info("connector {} loaded from {}", name, file.path());
             }
             configs.putFileDigest(name, file.digest());
         }
@@ -340,7 +340,7 @@ public final class Herder implements AutoCloseable {
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 } catch (RuntimeException | LinkageError e) {
-                    LOG.error("connector {}: a step that it takes with others failed", connector.name(), e);
+                    LOG.error("connector {}: an operation on several connectors failed for this one", connector.name(), e);
                 }
             }));
         }

@@ -230,8 +230,8 @@ final class HostedConnector {
         become(RunState.RUNNING, "");
         execution.remarkOnSettings();
         // Its tasks go on unless what the variables stand for is another then.
-        execution.timeToLiveMs().ifPresent(ttlMs -> inBackground("reloads", this::restartInstance, () -> Thread.sleep(ttlMs)));
-        LOG.info("connector {} runs with {} task(s)", name, count);
+        execution.timeToLiveMs().ifPresent(ttlMs -> inBackground("reload", this::restartInstance, () -> Thread.sleep(ttlMs)));
+        LOG.info("connector {} is running with {} task(s)", name, count);
     }
 
     private void waiting(String why) {
@@ -251,14 +251,14 @@ final class HostedConnector {
         become(RunState.FAILED, Traces.of(failure));
         long pause = restarts.failed(ran);
         if (pause == Restarts.GIVE_UP) {
-            LOG.error("connector {} failed and is given up after {} restarts; mend the cause and restart it: {}", name, restarts.failures(), brief);
+            LOG.error("connector {} failed permanently after {} restarts; fix the cause and restart it: {}", name, restarts.failures(), brief);
         } else if (failure instanceof Isolated.StuckException stuck && stuck.goesOn()) {
             // Another start could only leave one more such thread behind.
-            LOG.error("connector {} hangs and does not heed an interrupt; it is started again when that has ended: {}", name, brief);
-            inBackground("restarts", this::restartFailed, stuck::awaitEnd);
+            LOG.error("connector {} is stuck and ignores interrupts; it will restart when the call returns: {}", name, brief);
+            inBackground("restart", this::restartFailed, stuck::awaitEnd);
         } else {
             LOG.warn("connector {} failed, restart {} in {} ms: {}", name, restarts.failures(), pause, brief);
-            inBackground("restarts", this::restartFailed, () -> Thread.sleep(pause));
+            inBackground("restart", this::restartFailed, () -> Thread.sleep(pause));
         }
     }
 
@@ -330,13 +330,13 @@ final class HostedConnector {
 
         @Override
         public void requestTaskReconfiguration() {
-            operations.inBackground("reconfigures", mine, HostedConnector.this::reconfigure, () -> { });
+            operations.inBackground("reconfigure", mine, HostedConnector.this::reconfigure, () -> { });
         }
 
         @Override
         public void raiseError(Exception error) {
             // Its tasks go on until it is started again.
-            operations.inBackground("fails", mine, () -> restartLater(error), () -> { });
+            operations.inBackground("handle-failure", mine, () -> restartLater(error), () -> { });
         }
     }
 }

@@ -31,8 +31,8 @@ public record Node(KafkaClients clients, Admin admin, InternalTopics topics, Sou
     TaskSetup.TaskOptions taskOptions(ConnectorConfig config, boolean marks) {
         String own = config.values().get(OWN_OFFSETS);
         if (topics.offsets().isForeign() && own != null && !own.isBlank()) {
-            throw new ConnectException("connector " + config.name() + " has its offsets in topic " + own + " (" + OWN_OFFSETS + "), which is not followed here; take the"
-                    + " setting out: a worker has written them to " + topics.offsets().name() + ", too");
+            throw new ConnectException("connector " + config.name() + " stores its offsets in topic " + own + " (" + OWN_OFFSETS + "), which is not supported; remove the"
+                    + " setting: Kafka Connect workers also write these offsets to " + topics.offsets().name());
         }
         return new TaskSetup.TaskOptions(settings.exactlyOnceSource() && !config.writesElsewhere(), marks, settings.flushIntervalMs(), settings.queued(), topics);
     }

@@ -63,7 +63,7 @@ public final class Offsets {
     private boolean sink(String name) {
         String type = herder.connector(name).status().type();
         if (type.equals("unknown")) {
-            throw new HttpError(400, "connector " + name + ": its plugin is not here; install it first");
+            throw new HttpError(400, "connector " + name + ": its plugin is not installed; install it first");
         }
         return type.equals("sink");
     }
@@ -147,7 +147,7 @@ public final class Offsets {
                 get(herder.node().admin().deleteConsumerGroupOffsets(group(name), numbers.keySet()).all());
             }
         } catch (HttpError e) {
-            LOG.warn("offsets of sink connector {} are not altered to {}: {}", name, numbers, e.getMessage());
+            LOG.warn("cannot alter the offsets of sink connector {} to {}: {}", name, numbers, e.getMessage());
             throw new HttpError(500, "Failed to alter consumer group offsets for connector " + name);
         }
     }
@@ -164,7 +164,7 @@ public final class Offsets {
         Map<String, String> config = herder.node().variables().resolve(herder.config(name)).values();
         var provided = herder.node().catalog().find(io.millrace.connect.config.Validation.CONNECTORS, config.get(ConnectorConfig.CONNECTOR_CLASS),
                 io.millrace.connect.catalog.VersionRequirement.of(config.get(ConnectorConfig.CONNECTOR_VERSION)))
-                .orElseThrow(() -> new HttpError(400, "connector " + name + ": its plugin is not here; install it first")).provided();
+                .orElseThrow(() -> new HttpError(400, "connector " + name + ": its plugin is not installed; install it first")).provided();
         try {
             Isolated.call("alter-offsets-" + name, provided.loader(), LIMIT, () -> switch (provided.instantiate(Connector.class)) {
                 case SinkConnector sink -> sink.alterOffsets(config, sinkOffsets);
@@ -172,7 +172,7 @@ public final class Offsets {
                 default -> false;
             });
         } catch (UnsupportedOperationException e) {
-            throw new HttpError(400, "connector " + name + " does not support that its offsets are changed from outside: " + e.getMessage());
+            throw new HttpError(400, "connector " + name + " does not support altering its offsets: " + e.getMessage());
         }
     }
 
@@ -214,7 +214,7 @@ public final class Offsets {
             }
             throw new HttpError(500, e.getCause().toString());
         } catch (TimeoutException e) {
-            throw new HttpError(500, "the broker did not answer within 30 s");
+            throw new HttpError(500, "the broker did not respond within 30 s");
         }
     }
 }

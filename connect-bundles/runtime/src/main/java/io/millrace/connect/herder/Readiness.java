@@ -16,14 +16,14 @@ public record Readiness(String reason) {
     static Readiness of(TaskRunner.Status task, long nowMs) {
         return switch (task.state()) {
             case RUNNING -> task.delay().isEmpty() ? READY : new Readiness(task.delay().equals(TaskRunner.UNPROVEN) ? task.delay() + ": " + Traces.reason(task.trace())
-                    : "its connector asks to be called again: " + task.delay());
+                    : "retrying after a retriable error: " + task.delay());
             case PAUSED -> new Readiness("paused; resume the connector");
             case STOPPED -> new Readiness("stopped; resume the connector");
             case UNASSIGNED, RESTARTING -> new Readiness("starting for " + Math.max(0, nowMs - task.sinceMs()) + " ms"
                     + (task.restarts() > 0 ? ", restart " + task.restarts() : "") + "; its connector's start() has not returned yet");
             case FAILED -> new Readiness(task.restartAtMs() > 0 ? "failed, restart " + (task.restarts() + 1) + " in " + Math.max(0, task.restartAtMs() - nowMs)
                     + " ms: " + Traces.reason(task.trace())
-                    : "failed and given up after " + task.restarts() + " restart(s); mend the cause and restart it: " + Traces.reason(task.trace()));
+                    : "failed permanently after " + task.restarts() + " restart(s); fix the cause and restart it: " + Traces.reason(task.trace()));
         };
     }
 
@@ -32,7 +32,7 @@ public record Readiness(String reason) {
             case RUNNING -> READY;
             case PAUSED -> new Readiness("paused; resume it");
             case STOPPED -> new Readiness("stopped; resume it");
-            case RESTARTING -> new Readiness("is being restarted");
+            case RESTARTING -> new Readiness("restarting");
             case UNASSIGNED -> new Readiness(trace.isEmpty() ? "starting" : Traces.reason(trace));
             case FAILED -> new Readiness("failed: " + Traces.reason(trace));
         };

@@ -126,7 +126,7 @@ final class TaskRunner {
             } catch (Throwable e) {
                 // Errors too: whatever a plugin throws ends its task and nothing else.
                 if (stopped()) {
-                    LOG.warn("task {}: failed while stopping; what was not committed is delivered again: {}", setup.id(), e.toString());
+                    LOG.warn("task {}: failed while stopping; uncommitted records will be redelivered: {}", setup.id(), e.toString());
                     return;
                 }
                 Throwable told = MissingRight.named(e, sink, () -> FormerTransactions.id(setup.options().topics(), setup.id()));
@@ -183,7 +183,7 @@ final class TaskRunner {
         restartAtMs = pauseMs < 0 ? 0 : System.currentTimeMillis() + pauseMs;
         become(RunState.FAILED);
         if (pauseMs < 0) {
-            LOG.error("task {} failed and is given up after {} restarts; mend the cause and restart it: {}", setup.id(), failures,
+            LOG.error("task {} failed permanently after {} restarts; fix the cause and restart it: {}", setup.id(), failures,
                     Traces.brief(failure), failure);
             return false;
         }
@@ -239,7 +239,7 @@ final class TaskRunner {
                     stops.interrupt();
                 }
                 if (!ended(INTERRUPT_LIMIT)) {
-                    LOG.error("task {} does not stop, not even interrupted; it is left behind. Its plugin stays in memory until it ends", setup.id());
+                    LOG.error("task {} did not stop after an interrupt and is abandoned; its plugin stays in memory until the task exits", setup.id());
                 }
             }
         }

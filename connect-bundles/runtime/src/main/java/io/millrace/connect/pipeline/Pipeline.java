@@ -77,7 +77,7 @@ public final class Pipeline<R extends ConnectRecord<R>> implements AutoCloseable
     private static Provided find(ConnectorConfig config, Catalog catalog, Kind kind, String key, Consumer<Provided> uses) {
         String name = config.string(key);
         Provided provided = catalog.find(EnumSet.of(kind), name, config.version(key + ".")).map(Catalog.Entry::provided)
-                .orElseThrow(() -> new ConnectException("there is no " + kind.word() + " " + name + "; install its plugin or correct the name"));
+                .orElseThrow(() -> new ConnectException(kind.word() + " " + name + " was not found; install its plugin or correct the name"));
         uses.accept(provided);
         return provided;
     }

@@ -59,7 +59,7 @@ public final class TransformChain<R extends ConnectRecord<R>> implements AutoClo
                 Object predicate = own.remove("predicate");
                 boolean negate = Boolean.parseBoolean(String.valueOf(own.remove("negate")));
                 if (predicate != null && !chain.predicates.containsKey(predicate)) {
-                    throw new ConnectException("transformation " + alias + " names the predicate " + predicate + ", which the list predicates has not");
+                    throw new ConnectException("transformation " + alias + " refers to the predicate " + predicate + ", which is not listed in the setting predicates");
                 }
                 try (var _ = PluginScope.of(provided.loader())) {
                     Transformation<R> transformation = provided.instantiate(Transformation.class);
@@ -80,7 +80,7 @@ public final class TransformChain<R extends ConnectRecord<R>> implements AutoClo
         Object type = own.remove("type");
         VersionRequirement version = VersionRequirement.of(own.remove(ConnectorConfig.PLUGIN_VERSION));
         Provided provided = catalog.find(EnumSet.of(kind), String.valueOf(type), version).map(Catalog.Entry::provided)
-                .orElseThrow(() -> new ConnectException(kind.word() + " " + alias + ": there is no class " + type + "; install its plugin"));
+                .orElseThrow(() -> new ConnectException(kind.word() + " " + alias + ": class " + type + " was not found; install its plugin"));
         uses.accept(provided);
         return provided;
     }

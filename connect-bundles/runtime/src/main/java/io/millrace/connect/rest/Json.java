@@ -24,7 +24,7 @@ final class Json {
         try {
             return HttpAnswer.json(status, MAPPER.writeValueAsBytes(body));
         } catch (JsonProcessingException e) {
-            throw new HttpError(500, "the answer cannot be written as JSON: " + e.getOriginalMessage());
+            throw new HttpError(500, "the response cannot be written as JSON: " + e.getOriginalMessage());
         }
     }
 
@@ -42,7 +42,7 @@ final class Json {
         JsonNode json = body(body);
         json.fieldNames().forEachRemaining(field -> {
             if (!known.contains(field)) {
-                throw new HttpError(400, "the body has an unknown field " + field + "; there are " + String.join(", ", new TreeSet<>(known)));
+                throw new HttpError(400, "the body has an unknown field " + field + "; valid fields are " + String.join(", ", new TreeSet<>(known)));
             }
         });
         return json;
@@ -56,7 +56,7 @@ final class Json {
             }
             return json;
         } catch (JsonProcessingException e) {
-            throw new HttpError(400, "the body is no JSON: " + e.getOriginalMessage());
+            throw new HttpError(400, "the body is not valid JSON: " + e.getOriginalMessage());
         }
     }
 

@@ -39,7 +39,7 @@ final class LoggersRest {
     private PlatformLoggingMXBean levels() {
         PlatformLoggingMXBean bean = levels.get();
         if (bean == null) {
-            throw new HttpError(501, "log levels cannot be seen or changed: the platform does not log with its own logback; start it with bin/millrace");
+            throw new HttpError(501, "log levels cannot be read or changed: the platform is not using its bundled Logback; start it with bin/millrace");
         }
         return bean;
     }

@@ -61,7 +61,7 @@ final class Assignment implements ConsumerRebalanceListener {
         }
         context.takeRewinds().forEach((partition, offset) -> {
             if (offset == null || !opened.contains(partition)) {
-                LOG.warn("offset {} of {}, which a sink task asks for, is ignored: {}", offset, partition, offset == null ? "it is none" : "the task does not have it");
+                LOG.warn("ignoring offset {} of {} requested by a sink task: {}", offset, partition, offset == null ? "the offset is null" : "the partition is not assigned to the task");
                 return;
             }
             consumer.seek(partition, offset);

@@ -139,13 +139,13 @@ final class RecordErrors implements AutoCloseable {
             });
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof TopicExistsException)) {
-                throw new ConnectException("dead letter topic " + topic + " cannot be made: " + e.getCause().getMessage(), e.getCause());
+                throw new ConnectException("dead letter topic " + topic + " cannot be created: " + e.getCause().getMessage(), e.getCause());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ConnectException("interrupted while making dead letter topic " + topic, e);
+            throw new ConnectException("interrupted while creating dead letter topic " + topic, e);
         } catch (java.util.concurrent.TimeoutException e) {
-            throw new ConnectException("dead letter topic " + topic + " was not made within 30 s", e);
+            throw new ConnectException("dead letter topic " + topic + " was not created within 30 s", e);
         }
     }
 

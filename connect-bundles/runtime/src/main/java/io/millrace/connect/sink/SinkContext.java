@@ -127,7 +127,7 @@ final class SinkContext implements SinkTaskContext {
         }
         return (record, error) -> {
             if (!(record instanceof RawSinkRecord known)) {
-                throw new ConnectException("only records that put() was given, or that newRecord() made of them, can be reported; this is a "
+                throw new ConnectException("only records passed to put(), or derived from them with newRecord(), can be reported; this is a "
                         + record.getClass().getName());
             }
             Future<RecordMetadata> written = errors.reported(known.raw(), new StageFailure(Stage.TASK_PUT, SinkTask.class.getName(), error));

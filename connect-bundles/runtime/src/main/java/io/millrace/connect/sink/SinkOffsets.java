@@ -76,7 +76,7 @@ final class SinkOffsets {
             // Whatever it is, as with Kafka Connect: connectors rely on it.
             setup.counters().retriedAfter(e);
             setup.counters().commitFailed();
-            LOG.warn("task {}: flush failed, the records since the last commit are delivered again: {}", setup.id(), e.toString());
+            LOG.warn("task {}: flush failed; the records since the last commit will be redelivered: {}", setup.id(), e.toString());
             committed.forEach((partition, offset) -> consumer.seek(partition, offset.offset()));
             delivered.putAll(committed);
             return e;
@@ -97,7 +97,7 @@ final class SinkOffsets {
         } catch (Throwable e) {
             setup.counters().retriedAfter(e);
             setup.counters().commitFailed();
-            LOG.warn("task {}: flush failed while partitions are closed; the records since the last commit are delivered again: {}", setup.id(), e.toString());
+            LOG.warn("task {}: flush failed while closing partitions; the records since the last commit will be redelivered: {}", setup.id(), e.toString());
         }
         task.close(partitions);
         errors.settle();
@@ -130,7 +130,7 @@ final class SinkOffsets {
         } catch (KafkaException e) {
             // Another member may have the partitions already, or the broker is slow: the next commit has these offsets, too.
             setup.counters().commitFailed();
-            LOG.info("task {}: offsets not committed, the records may be delivered again: {}", setup.id(), e.toString());
+            LOG.info("task {}: offset commit failed; records may be redelivered: {}", setup.id(), e.toString());
         }
     }
 

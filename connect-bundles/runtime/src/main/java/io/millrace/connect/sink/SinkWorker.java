@@ -157,7 +157,7 @@ public final class SinkWorker implements WorkerTask {
             setup.counters().called(System.nanoTime() - began);
         } catch (RetriableException e) {
             if (!redelivery.isOwed()) {
-                LOG.warn("task {}: put of {} records failed and is tried again: {}", setup.id(), batch.records().size(), e.toString());
+                LOG.warn("task {}: put of {} records failed, will retry: {}", setup.id(), batch.records().size(), e.toString());
             }
             setup.counters().retriedAfter(e);
             setup.counters().retried();
@@ -215,7 +215,7 @@ public final class SinkWorker implements WorkerTask {
             if (clean) {
                 throw e;
             }
-            LOG.warn("task {}: its partitions are not closed well after its failure: {}", setup.id(), e.toString());
+            LOG.warn("task {}: cannot close its partitions after the failure: {}", setup.id(), e.toString());
         }
     }
 

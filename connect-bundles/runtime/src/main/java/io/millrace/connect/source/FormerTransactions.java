@@ -49,10 +49,10 @@ public final class FormerTransactions {
             List<String> ids = open.stream().map(TransactionListing::transactionalId).filter(id -> connector(id).filter(connectors::contains).isPresent()).toList();
             if (!ids.isEmpty()) {
                 admin.fenceProducers(ids).all().get(LIMIT_SECONDS, TimeUnit.SECONDS);
-                LOG.info("{} transaction(s) of tasks of the former process aborted: {}", ids.size(), ids);
+                LOG.info("aborted {} transaction(s) left open by tasks of the previous process: {}", ids.size(), ids);
             }
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("transactions that tasks of the former process may have left open are not aborted; they end when they time out: {}", e.toString());
+            LOG.warn("cannot abort transactions that tasks of the previous process may have left open; they will time out: {}", e.toString());
         }
     }
 }

@@ -202,7 +202,7 @@ public final class SourceWorker implements WorkerTask {
         setup.counters().retriedAfter(reason);
         setup.counters().retried();
         progress.delayed(reason);
-        LOG.warn("task {}: polled again in {} ms: {}", setup.id(), pauseMs, reason.toString());
+        LOG.warn("task {}: poll failed, will retry in {} ms: {}", setup.id(), pauseMs, reason.toString());
         long end = System.nanoTime() + Duration.ofMillis(pauseMs).toNanos();
         synchronized (pauseSignal) {
             for (long left = pauseMs; left > 0 && !stopping; left = Duration.ofNanos(end - System.nanoTime()).toMillis()) {

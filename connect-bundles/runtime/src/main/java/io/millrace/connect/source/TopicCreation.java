@@ -87,11 +87,11 @@ final class TopicCreation {
             setup.asAdmin(admin -> admin.createTopics(List.of(made)).all().get(60, TimeUnit.SECONDS));
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof TopicExistsException)) {
-                throw new ConnectException("topic " + topic + " cannot be made with the settings of the topic creation group " + group.name() + ": "
+                throw new ConnectException("topic " + topic + " cannot be created with the settings of the topic creation group " + group.name() + ": "
                         + e.getCause().getMessage(), e.getCause());
             }
         } catch (java.util.concurrent.TimeoutException e) {
-            throw new ConnectException("topic " + topic + " was not made within 60 s", e);
+            throw new ConnectException("topic " + topic + " was not created within 60 s", e);
         }
     }
 }

@@ -154,7 +154,7 @@ final class TransactionWriter {
 
     private void abort() throws InterruptedException {
         if (!transactional) {
-            throw new ConnectException(setup.id() + ": the connector aborts a transaction, but exactly-once delivery is switched off on this node");
+            throw new ConnectException(setup.id() + ": the connector aborted a transaction, but exactly-once delivery is disabled on this node");
         }
         producer.abortTransaction();
         // The records are gone for good, as the connector wants; without its offsets it would only read them again.
@@ -232,7 +232,7 @@ final class TransactionWriter {
         try {
             call.run();
         } catch (RuntimeException e) {
-            LOG.warn("task {}: {} failed; what is committed stays so: {}", setup.id(), method, e.toString());
+            LOG.warn("task {}: {} failed; committed records are not affected: {}", setup.id(), method, e.toString());
         }
     }
 

@@ -258,7 +258,7 @@ public final class ConnectorConfigs implements AutoCloseable {
             }
             return true;
         } catch (RuntimeException e) {
-            LOG.warn("{} offset {}: not a stored configuration, ignored: {}", topic.name(), stored.offset(), e.toString());
+            LOG.warn("{} offset {}: ignoring a record that is not a valid configuration: {}", topic.name(), stored.offset(), e.toString());
             return false;
         }
     }

@@ -40,7 +40,7 @@ public final class PlainJson {
         try {
             return normal(MAPPER.readValue(json, Object.class));
         } catch (IOException e) {
-            throw new ConnectException("no JSON: " + e.getMessage(), e);
+            throw new ConnectException("invalid JSON: " + e.getMessage(), e);
         }
     }
 

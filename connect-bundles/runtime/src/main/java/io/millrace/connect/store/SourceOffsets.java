@@ -68,7 +68,7 @@ public final class SourceOffsets implements AutoCloseable {
     }
 
     private void readBehind(int partition, long stable) {
-        LogReader reader = logs.reader(topic.name(), partition).orElseThrow(() -> new ConnectException(topic + " is not there any more"));
+        LogReader reader = logs.reader(topic.name(), partition).orElseThrow(() -> new ConnectException(topic + " no longer exists"));
         UnstableTail tail = tails.compute(partition, (_, known) -> known == null || known.position() < stable ? new UnstableTail(stable) : known);
         long end = reader.endOffset(LogReader.Isolation.READ_UNCOMMITTED);
         while (tail.position() < end
@@ -93,12 +93,12 @@ public final class SourceOffsets implements AutoCloseable {
         try {
             if (stored == null || !(PlainJson.read(stored) instanceof List<?> key) || key.size() != 2
                     || !(key.get(0) instanceof String connector) || !(key.get(1) instanceof Map<?, ?> partition)) {
-                throw new ConnectException("the key is no [connector, partition]");
+                throw new ConnectException("the key does not have the form [connector, partition]");
             }
             table.tell(connector, partition, value == null ? null : (Map<?, ?>) PlainJson.read(value), place);
             return true;
         } catch (ConnectException | ClassCastException e) {
-            LOG.warn("{} offset {}: not a stored source offset, ignored: {}", topic.name(), place, e.getMessage());
+            LOG.warn("{} offset {}: ignoring a record that is not a valid source offset: {}", topic.name(), place, e.getMessage());
             return false;
         }
     }

@@ -87,7 +87,7 @@ public final class StatusTopic implements AutoCloseable {
             }
         } catch (InterruptedException | RuntimeException e) {
             if (!isClosed()) {
-                LOG.error("{} is not read any more; how tasks on other nodes are is not known here until this node is started again: {}", topic, e.toString());
+                LOG.error("stopped reading {}; the status of tasks on other nodes is unknown until this node is restarted: {}", topic, e.toString());
             }
         }
     }
@@ -111,7 +111,7 @@ public final class StatusTopic implements AutoCloseable {
                     told.put(key, new Told(String.valueOf(status.get("state")), Objects.requireNonNullElse(text(status, "trace"), ""), text(status, "worker_id"), version));
                 }
             } catch (ConnectException e) {
-                LOG.warn("{}: the status of {} is none, ignored: {}", topic.name(), key, e.getMessage());
+                LOG.warn("{}: ignoring the invalid status of {}: {}", topic.name(), key, e.getMessage());
             }
         }
         if (value == null) {
@@ -210,13 +210,13 @@ public final class StatusTopic implements AutoCloseable {
                 for (Map.Entry<String, byte[]> each : taken.entrySet()) {
                     producer.send(topic.record(each.getKey().getBytes(StandardCharsets.UTF_8), each.getValue()), (_, failure) -> {
                         if (failure != null) {
-                            LOG.warn("{} is not written to topic {}: {}", each.getKey(), topic.name(), failure.toString());
+                            LOG.warn("cannot write {} to topic {}: {}", each.getKey(), topic.name(), failure.toString());
                         }
                     });
                 }
             }
         } catch (InterruptedException | org.apache.kafka.common.errors.InterruptException e) {
-            LOG.debug("interrupted while statuses are written", e);
+            LOG.debug("interrupted while writing statuses", e);
         } finally {
             if (producer != null) {
                 producer.close(CLOSE_LIMIT);

@@ -94,13 +94,13 @@ final class TopicLog implements AutoCloseable {
         try {
             boolean came = poll();
             if (unread) {
-                LOG.info("{} is read again", topic);
+                LOG.info("resumed reading {}", topic);
                 unread = false;
             }
             return came;
         } catch (ApiException refused) {
             if (!unread) {
-                LOG.error("{} cannot be read, so that changes are not known here; it is tried again: {}", topic, refused.getMessage());
+                LOG.error("cannot read {}, so this node misses changes; will retry: {}", topic, refused.getMessage());
                 unread = true;
             }
         } finally {
@@ -114,8 +114,8 @@ final class TopicLog implements AutoCloseable {
     void check() {
         if (topic.isForeign() && stranger != null && !known) {
             String key = stranger.key() == null ? "no key" : "key " + new String(stranger.key(), StandardCharsets.UTF_8);
-            throw new UnfitTopicException(topic + " holds something else, such as " + key + " at offset " + stranger.offset()
-                    + "; nothing is written to it: name another topic");
+            throw new UnfitTopicException(topic + " contains unrelated records, such as " + key + " at offset " + stranger.offset()
+                    + "; nothing was written to it; configure another topic");
         }
     }
 
@@ -123,8 +123,8 @@ final class TopicLog implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         while (!step(ends)) {
             if (System.nanoTime() > deadline) {
-                throw new ConnectException(topic + ": its end " + ends + " was not reached within " + TIMEOUT_MS
-                        + " ms; a transaction may be hanging below it");
+                throw new ConnectException(topic + ": the end offset " + ends + " was not reached within " + TIMEOUT_MS
+                        + " ms; a hanging transaction may be blocking it");
             }
         }
     }
@@ -166,7 +166,7 @@ final class TopicLog implements AutoCloseable {
                             new ListOffsetsOptions(isolation)).all().get(30, TimeUnit.SECONDS)
                     .entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().offset()));
         } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-            throw new ConnectException(topic + ": its end cannot be found: " + e, e);
+            throw new ConnectException(topic + ": cannot fetch the end offset: " + e, e);
         }
     }
 
