@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * Makes the record of a row that is read from its table. It stands in for Debezium's class of this name, for a bundle's own classes come before those of the jars in it.
- * With that one, Connect checks the row and what is said of its source once more for each record, a quarter of the reading thread's time.
+ * Creates the record for a snapshot row. Replaces Debezium's class of this name: a bundle's own classes take precedence
+ * over those of its embedded jars. With the original, Connect validates the row and the {@code source} struct a second
+ * time for each record, which takes a quarter of the snapshot thread's time.
  */
 public final class SnapshotChangeRecordEmitter<P extends Partition> extends RelationalChangeRecordEmitter<P> {
 
@@ -42,7 +43,7 @@ public final class SnapshotChangeRecordEmitter<P extends Partition> extends Rela
 
     @Override
     protected Object[] getOldColumnValues() {
-        throw new UnsupportedOperationException("a row that is read has no former values");
+        throw new UnsupportedOperationException("a snapshot row has no old values");
     }
 
     @Override

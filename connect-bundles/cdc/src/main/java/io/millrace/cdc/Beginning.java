@@ -10,12 +10,12 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
-/** Contexts of tasks that are to begin elsewhere than where they were stored to be. */
+/** Wraps a task's context so that the task starts from an offset other than the stored one. */
 public final class Beginning {
 
     private Beginning() {}
 
-    /** As if nothing was stored, and with other settings. */
+    /** Returns a context that has no stored offsets and the given settings. */
     public static SourceTaskContext of(SourceTaskContext context, Map<String, String> settings) {
         return (SourceTaskContext) Proxy.newProxyInstance(Beginning.class.getClassLoader(), new Class<?>[] {SourceTaskContext.class}, (_, method, arguments) -> switch (method.getName()) {
             case "offsetStorageReader" -> reader(context, _ -> null);
@@ -24,7 +24,7 @@ public final class Beginning {
         });
     }
 
-    /** @param as what the task is to take what is stored for; null for nothing */
+    /** @param mapper maps the stored offset to the one that the task sees; null stands for no offset */
     public static SourceTaskContext from(SourceTaskContext context, UnaryOperator<Map<String, Object>> as) {
         return (SourceTaskContext) Proxy.newProxyInstance(Beginning.class.getClassLoader(), new Class<?>[] {SourceTaskContext.class},
                 (_, method, arguments) -> method.getName().equals("offsetStorageReader") ? reader(context, as) : call(context, method, arguments));

@@ -35,16 +35,16 @@ final class CaptureConfig {
             .define(URL, Type.STRING, null, Importance.HIGH, "Database to capture: postgresql://user:password@host:port/database")
             .define(TABLES, Type.STRING, null, Importance.HIGH, "Tables to capture, comma-separated, as schema.table; empty captures all")
             .define(ON_DELETE, Type.STRING, "drop", ConfigDef.ValidString.in("drop", KEEP), Importance.MEDIUM,
-                    "Whether the replication slot and the publication that the connector made are taken off the server when it is deleted, or stay")
+                    "Whether to drop or keep the replication slot and publication that the connector created when the connector is deleted")
             .define(WARN_BYTES, Type.LONG, 1L << 30, ConfigDef.Range.atLeast(0), Importance.MEDIUM,
-                    "How much of the server's log the replication slot may keep on its disk before the node warns; 0 for never")
+                    "Bytes of WAL that the replication slot may retain before the node logs a warning; 0 disables the warning")
             .define(DROP_BYTES, Type.LONG, 0L, ConfigDef.Range.atLeast(0), Importance.MEDIUM,
-                    "How much of the server's log the replication slot may keep before it is dropped, so that the server's disk does not fill up; 0 for never")
+                    "Bytes of WAL that the replication slot may retain before it is dropped to protect the server's disk; 0 means no limit")
             .define(ON_LOST, Type.STRING, "fail", ConfigDef.ValidString.in("fail", SNAPSHOT), Importance.MEDIUM,
-                    "What happens when the replication slot is gone or has lost changes: the task fails, or begins anew with a snapshot")
+                    "Action when the replication slot is missing or has lost changes: fail the task, or take a new snapshot")
             .define(TableTopics.ESCAPE, Type.BOOLEAN, false, Importance.MEDIUM, TableTopics.ESCAPE_DOC)
             .define(CHANGES, Type.STRING, "", Importance.LOW,
-                    "Not to be set. A validation has here what the capture does to the server, and what that means, a sentence a line");
+                    "Read-only. Validation returns the connector's effects on the server here, one per line");
 
     /** Whether the names of the slot and the publication were made here: then they are nobody else's. */
     private static final String OWN_SLOT = "millrace.own.slot";

@@ -54,7 +54,7 @@ public final class CdcSourceTask extends SourceTask {
         try {
             begin();
         } catch (RetriableException e) {
-            LOG.warn("{}; it is tried again every {} s", e.getMessage(), PAUSE_SECONDS);
+            LOG.warn("{}; retrying every {} s", e.getMessage(), PAUSE_SECONDS);
         } catch (RuntimeException e) {
             running.end();
             throw e;
@@ -72,9 +72,9 @@ public final class CdcSourceTask extends SourceTask {
         if (prepared.rows().isEmpty()) {
             readChanges();
         } else {
-            LOG.info("rows of {} come first, and then what changed since", prepared.rows());
+            LOG.info("taking a snapshot of {} before streaming changes", prepared.rows());
             added = new AddedRows(context, prepared, partition);
-            running.prepares("reads the rows of " + prepared.rows());
+            running.prepares("reads a snapshot of " + prepared.rows());
         }
     }
 
@@ -137,7 +137,7 @@ public final class CdcSourceTask extends SourceTask {
             while (cause.getCause() != null && cause.getCause().getMessage() != null) {
                 cause = cause.getCause();
             }
-            throw new RetriableException("changes of " + Sql.address(properties) + " cannot be read: " + cause.getMessage(), e);
+            throw new RetriableException("cannot read changes from " + Sql.address(properties) + ": " + cause.getMessage(), e);
         }
         stall.polled(changes != null && !changes.isEmpty(), System.nanoTime() / 1_000_000, Sql.address(properties));
         // The runtime takes null for "nothing yet"; Debezium says it with an empty list.

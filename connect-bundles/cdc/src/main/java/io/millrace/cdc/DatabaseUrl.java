@@ -62,34 +62,34 @@ public final class DatabaseUrl {
         } else if (PGProperty.forName(drivers) != null) {
             options.put("driver." + drivers, value);
         } else {
-            throw new ConfigException(CaptureConfig.URL + " has the setting " + name + ", which the PostgreSQL driver does not know; correct it or leave it out");
+            throw new ConfigException(CaptureConfig.URL + " has the setting " + name + ", which the PostgreSQL driver does not know; correct or remove it");
         }
     }
 
     private static String whatIsWrong(String url) {
         if (!url.matches("(?s)(jdbc:)?postgres(ql)?://.*")) {
-            return url.matches("(?s)(jdbc:)?(mysql|mariadb)://.*") ? "it begins otherwise; for MariaDB and MySQL set connector.class=io.millrace.cdc.binlog.BinlogSourceConnector" : "it begins otherwise";
+            return url.matches("(?s)(jdbc:)?(mysql|mariadb)://.*") ? "the scheme is wrong; for MariaDB and MySQL set connector.class=io.millrace.cdc.binlog.BinlogSourceConnector" : "the scheme is wrong";
         }
         String rest = url.substring(url.indexOf("://") + 3);
         int at = rest.lastIndexOf('@');
         if (at >= 0 && (rest.substring(0, at).matches("(?s).*[@/?#].*") || rest.indexOf('#') >= 0)) {
-            return "in a user's name and password write %40 for @, %2F for /, %3F for ?, %23 for #, %25 for %";
+            return "in the user name and password, write %40 for @, %2F for /, %3F for ?, %23 for #, %25 for %";
         }
         if (rest.substring(at + 1).matches("[^/?#]*,.*")) {
             return "it names several hosts; name the one to capture from";
         }
-        return "host or database is missing, or the port is no number";
+        return "host or database is missing, or the port is not a number";
     }
 
     private static String decoded(String text) {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw malformed("a % in it begins no code of two digits; write %25 for the sign itself");
+            throw malformed("a % is not followed by two hex digits; write %25 for a literal %");
         }
     }
 
     private static ConfigException malformed(String why) {
-        return new ConfigException(CaptureConfig.URL + " is not an address of a PostgreSQL database (" + why + "); write postgresql://user:password@host:port/database");
+        return new ConfigException(CaptureConfig.URL + " is not a valid PostgreSQL URL (" + why + "); write postgresql://user:password@host:port/database");
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** What there is to know of a capture, as maps, lists, texts and numbers. */
+/** Describes a PostgreSQL CDC connector as maps, lists, strings and numbers. */
 final class Details {
 
     private Details() {}
@@ -22,7 +22,7 @@ final class Details {
         try (PostgresConnection opened = Sql.connect(properties)) {
             ofServer(opened.connection(), properties, details);
         } catch (SQLException | ConnectException e) {
-            details.put("problem", "cannot ask " + Sql.address(properties) + ": " + e.getMessage());
+            details.put("problem", "cannot query " + Sql.address(properties) + ": " + e.getMessage());
         }
         details.put("notifications", running.map(RunningCapture::notices).orElse(List.of()));
         return details;
@@ -40,7 +40,7 @@ final class Details {
             Map<String, Object> made = new LinkedHashMap<>();
             made.put("name", properties.get("slot.name"));
             Optional<ReplicationSlot> slot = ReplicationSlot.find(connection, properties.get("slot.name"));
-            made.put("state", slot.map(there -> there.lost() ? "lost" : there.reader() == null ? "nobody reads from it" : "read by " + there.reader()).orElse("not there"));
+            made.put("state", slot.map(there -> there.lost() ? "lost" : there.reader() == null ? "inactive" : "read by " + there.reader()).orElse("does not exist"));
             made.put("kept_bytes", slot.map(ReplicationSlot::kept).orElse(0L));
             made.put("behind_bytes", slot.map(ReplicationSlot::behind).orElse(0L));
             details.put("slot", made);

@@ -18,7 +18,7 @@ public final class Drivers {
                 try {
                     DriverManager.deregisterDriver(driver);
                 } catch (SQLException e) {
-                    LoggerFactory.getLogger(Drivers.class).warn("driver {} stays registered", driver, e);
+                    LoggerFactory.getLogger(Drivers.class).warn("cannot deregister JDBC driver {}", driver, e);
                 }
             }
         }

@@ -4,8 +4,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Debezium names the JMX metrics of a capture after its {@code topic.prefix}. Another one of the same prefix would wait for a minute, and then another, for these names to
- * become free, and read nothing meanwhile. So captures that share a prefix have their connector's name in those of their metrics.
+ * Keeps JMX metric names unique. Debezium names a connector's metrics after its {@code topic.prefix}. A second connector
+ * with the same prefix would wait a minute, twice, for these names to become free, and read nothing meanwhile.
+ * Connectors that share a prefix therefore get their connector name as a metric tag.
  */
 public final class MetricNames {
 
@@ -14,7 +15,7 @@ public final class MetricNames {
 
     private MetricNames() {}
 
-    /** @param debezium settings of a capture that is about to begin */
+    /** @param debezium the settings of a connector that is about to start; may be modified */
     public static void take(String connector, Map<String, String> debezium) {
         String prefix = debezium.getOrDefault("topic.prefix", "");
         PREFIXES.put(connector, prefix);

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Hears what Debezium notifies of, such as the beginning and end of snapshots. Debezium makes it, one for each of its tasks, and calls it on any thread. */
+/**
+ * Receives Debezium's notifications, such as the start and end of snapshots. Debezium creates one instance per task and
+ * calls it on any thread.
+ */
 public final class Notices implements NotificationChannel {
 
     static final String NAME = "millrace";
@@ -22,42 +25,42 @@ public final class Notices implements NotificationChannel {
     private volatile boolean snapshotComplete;
     private volatile boolean reading = true;
     private volatile boolean incremental;
-    /** Debezium calls a snapshot completed all the same. */
+    /** Whether a table scan failed. Debezium still reports the snapshot as completed. */
     private volatile boolean tableLeftOut;
     private final AtomicInteger completed = new AtomicInteger();
 
     static Notices of(BaseSourceTask<?, ?> task) {
         return task.getNotificationChannels().stream().filter(Notices.class::isInstance).map(Notices.class::cast).findFirst()
-                .orElseThrow(() -> new IllegalStateException("META-INF/services has no " + Notices.class.getName()));
+                .orElseThrow(() -> new IllegalStateException("META-INF/services does not list " + Notices.class.getName()));
     }
 
     boolean snapshotComplete() {
         return snapshotComplete;
     }
 
-    /** Whether the rows that were there at the beginning are still being read. */
+    /** Whether the initial snapshot is still running. */
     boolean readsRows() {
         return reading;
     }
 
-    /** Whether rows are being read that somebody asked for while changes go on. */
+    /** Whether an incremental snapshot is running. */
     boolean incremental() {
         return incremental;
     }
 
-    /** How often all rows that somebody asked for have been read. */
+    /** Returns the number of incremental snapshots that completed without a failed table. */
     int completed() {
         return completed.get();
     }
 
-    /** The latest first. */
+    /** Returns recent notifications, newest first. */
     List<Map<String, Object>> latest() {
         synchronized (latest) {
             return List.copyOf(latest);
         }
     }
 
-    /** Before each try. */
+    /** Called each time Debezium starts or restarts the task. */
     @Override
     public void init(CommonConnectorConfig config) {
         snapshotComplete = false;

@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The snapshot query for tables that others inherit from. The log has a child's rows under the child's name only, so the parent's snapshot must not have them. */
+/**
+ * The snapshot query for inheritance parents. The WAL reports a child's rows under the child's name only, so the
+ * parent's snapshot must exclude them.
+ */
 public final class OwnRows implements SnapshotQuery {
 
     private static final String NAME = "millrace-own-rows";
@@ -25,7 +28,7 @@ public final class OwnRows implements SnapshotQuery {
         }
     }
 
-    /** The same for incremental snapshots, as entries of a signal's {@code additional-conditions}. */
+    /** Returns the same restriction for incremental snapshots, as a signal's {@code additional-conditions}. */
     static Stream<Map<String, String>> conditions(List<Table> tables) {
         return tables.stream().filter(table -> table.traits().inherited())
                 .map(table -> Map.of("data-collection", table.name().pattern(), "filter", "tableoid = " + table.traits().oid()));

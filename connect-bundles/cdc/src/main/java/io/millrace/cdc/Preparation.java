@@ -63,7 +63,7 @@ final class Preparation {
                 Publication publication = Publication.of(connection.connection(), name);
                 Sql.run(connection.connection(), Publication.commented(name, Publication.comment(publication.mark(), List.of(), publication.notes())));
             } catch (SQLException e) {
-                throw new RetriableException("cannot note at " + Sql.address(debezium) + " that the rows of " + added + " have come: " + e.getMessage(), e);
+                throw new RetriableException("cannot record on " + Sql.address(debezium) + " that the snapshot of " + added + " is complete: " + e.getMessage(), e);
             }
         }
     }
@@ -87,7 +87,7 @@ final class Preparation {
         }
         Publication publication = Publication.of(connection, properties.get("publication.name"));
         Selection selection = ServerCheck.selection(connection, properties, publication);
-        selection.leftOut().forEach((table, reason) -> LOG.warn("connector {} leaves table {} out: {}", name.connector(), table.quoted(), reason));
+        selection.leftOut().forEach((table, reason) -> LOG.warn("connector {} skips table {}: {}", name.connector(), table.quoted(), reason));
         if (CaptureConfig.streams(properties)) {
             again = position.isInterrupted(properties) || position.goesOn(properties) && SnapshotMode.of(properties).eachStart();
             if (again) {
@@ -96,13 +96,13 @@ final class Preparation {
                 if (again) {
                     position = position.afterSnapshot();
                 } else {
-                    LOG.warn(SnapshotMode.anew(name.connector(), (position.isInterrupted(properties) ? "the first reading of its rows was interrupted, and " : "") + obstacle));
+                    LOG.warn(SnapshotMode.anew(name.connector(), (position.isInterrupted(properties) ? "its initial snapshot was interrupted, and " : "") + obstacle));
                     position = new Position(null);
                 }
             }
             secureSlot(connection);
         } else if (position.isInterrupted(properties)) {
-            LOG.warn(SnapshotMode.anew(name.connector(), "the reading of its rows was interrupted, and its snapshot.mode has no changes read"));
+            LOG.warn(SnapshotMode.anew(name.connector(), "its snapshot was interrupted, and its snapshot.mode does not stream changes"));
         }
         if (position.none() || position.beginsWithSnapshot(properties)) {
             ServerChanges.of(connection, properties, publication, selection).forEach(change -> LOG.info("connector {} at {}: {}", name.connector(), Sql.address(properties), change));
@@ -134,15 +134,15 @@ final class Preparation {
      */
     private String obstacle(Connection connection, Publication publication) throws SQLException {
         if (CaptureConfig.publishes(properties) && !publication.exists()) {
-            return "publication " + publication.name() + " is gone";
+            return "publication " + publication.name() + " no longer exists";
         }
         String slotName = properties.get("slot.name");
         Optional<ReplicationSlot> slot = ReplicationSlot.find(connection, slotName);
         if (slot.isEmpty() || !slot.get().database().equals(properties.get("database.dbname"))) {
-            return "replication slot " + slotName + " is gone";
+            return "replication slot " + slotName + " no longer exists";
         }
-        return slot.get().lost() ? "the server threw away the log that replication slot " + slotName + " kept"
-                : slot.get().confirmed() > position.reached() ? "somebody else has read from replication slot " + slotName : "";
+        return slot.get().lost() ? "the server removed the WAL that replication slot " + slotName + " needs"
+                : slot.get().confirmed() > position.reached() ? "another client has consumed from replication slot " + slotName : "";
     }
 
     /** Rows can then be read beside the changes without a table that the connector has to write to. */
@@ -213,35 +213,35 @@ final class Preparation {
         Optional<ReplicationSlot> found = ReplicationSlot.awaitFree(connection, slotName, FORMER_READER);
         boolean goesOn = position.goesOn(properties) && GOES_ON_ONLY.contains(properties.getOrDefault("snapshot.mode", "initial"));
         if (!goesOn && position.goesOn(properties) && Position.takesRows(properties) && found.filter(slot -> !slot.lost()).isEmpty()) {
-            LOG.warn(SnapshotMode.anew(name.connector(), "replication slot " + slotName + " is gone or has lost changes"));
+            LOG.warn(SnapshotMode.anew(name.connector(), "replication slot " + slotName + " no longer exists or has lost changes"));
         }
         if (found.isEmpty()) {
             if (goesOn) {
                 long limit = SlotLimits.of(properties).drop();
-                lost("replication slot " + slotName + " is gone from the server, and with it what changed since it was last read" + (limit == 0 ? ""
-                        : " (this node drops it when it keeps more than " + CaptureConfig.DROP_BYTES + "=" + limit + " of the server's log)"), "");
+                lost("replication slot " + slotName + " no longer exists, so the changes since the stored offset are lost" + (limit == 0 ? ""
+                        : " (this node drops it when it retains more than " + CaptureConfig.DROP_BYTES + "=" + limit + " of WAL)"), "");
             }
             return;
         }
         ReplicationSlot slot = found.get();
         if (!slot.database().equals(properties.get("database.dbname"))) {
-            throw new ConnectException("replication slot " + slotName + " is one of database " + slot.database() + ", not of "
-                    + properties.get("database.dbname") + "; " + (CaptureConfig.ownsSlot(properties) ? "capture it with a connector of another name" : "use another slot.name"));
+            throw new ConnectException("replication slot " + slotName + " belongs to database " + slot.database() + ", not to "
+                    + properties.get("database.dbname") + "; " + (CaptureConfig.ownsSlot(properties) ? "use another connector name" : "use another slot.name"));
         }
         if (CaptureConfig.ownsSlot(properties) && (position.beginsWithSnapshot(properties) || slot.lost() && !goesOn)) {
             // Only a slot that is made together with the snapshot begins exactly where that ends; with an older one, changes in between would come twice.
             ReplicationSlot.drop(connection, slotName);
-            LOG.info("replication slot {} was left by an earlier run of connector {} and is made anew with the snapshot", slotName, name.connector());
+            LOG.info("replication slot {} remains from an earlier run of connector {}; recreating it for the snapshot", slotName, name.connector());
         } else if (slot.lost()) {
             dropIfAnew(connection, slotName);
-            lost("replication slot " + slotName + " has lost changes: the server threw their log away (max_slot_wal_keep_size="
+            lost("replication slot " + slotName + " has lost changes: the server removed their WAL (max_slot_wal_keep_size="
                     + Sql.text(connection, "SHOW max_slot_wal_keep_size") + ")", CaptureConfig.ownsSlot(properties) ? "" : "run SELECT pg_drop_replication_slot('" + slotName + "'); ");
         } else if (goesOn && SlotLimits.of(properties).exceeded(slot.kept())) {
             ReplicationSlot.drop(connection, slotName);
-            lost("replication slot " + slotName + " is dropped, for it kept " + SlotLimits.size(slot.kept()) + " of the server's log, more than " + CaptureConfig.DROP_BYTES + " allows", "");
+            lost("replication slot " + slotName + " was dropped because it retained " + SlotLimits.size(slot.kept()) + " of WAL, more than " + CaptureConfig.DROP_BYTES + " allows", "");
         } else if (goesOn && !properties.containsKey("offset.mismatch.strategy") && slot.confirmed() > position.reached()) {
             dropIfAnew(connection, slotName);
-            lost("somebody else has read from replication slot " + slotName + ": the changes after those that this connector stored are gone from it",
+            lost("another client has consumed from replication slot " + slotName + ": the changes after this connector's stored offset are lost",
                     CaptureConfig.ownsSlot(properties) ? "" : "set another slot.name; ");
         }
     }
@@ -263,6 +263,6 @@ final class Preparation {
 
     private String anew(String before) {
         String connector = "/connectors/" + name.connector();
-        return "to begin anew with a snapshot, " + before + "PUT " + connector + "/stop, DELETE " + connector + "/offsets, PUT " + connector + "/resume";
+        return "to start over with a new snapshot, " + before + "PUT " + connector + "/stop, DELETE " + connector + "/offsets, PUT " + connector + "/resume";
     }
 }

@@ -137,11 +137,11 @@ record Publication(String name, boolean exists, boolean everything, boolean whol
         }
         String sql = String.join("; ", changes);
         if (Sql.isTrue(connection, STANDBY)) {
-            throw new ConnectException("publication " + name + " does not tell of all that is to be captured, and this server is a standby; on its primary run " + sql);
+            throw new ConnectException("publication " + name + " does not publish all changes to be captured, and this server is a standby; on its primary run " + sql);
         }
         if (!changeable) {
-            throw new ConnectException("publication " + name + " does not tell of all that is to be captured, and user " + user(connection)
-                    + " may not change it; let its owner run " + sql);
+            throw new ConnectException("publication " + name + " does not publish all changes to be captured, and user " + user(connection)
+                    + " may not alter it; ask its owner to run " + sql);
         }
         if (!exists && !Sql.isTrue(connection, "SELECT has_database_privilege(current_database(), 'CREATE')")) {
             throw new ConnectException("user " + user(connection) + " may not create a publication in database " + Sql.text(connection, "SELECT current_database()")
@@ -151,8 +151,8 @@ record Publication(String name, boolean exists, boolean everything, boolean whol
         if (!foreign.isEmpty()) {
             Table first = foreign.getFirst();
             throw new ConnectException("user " + user(connection) + " may not publish " + foreign.stream().map(table -> table.name().quoted())
-                    .collect(Collectors.joining(", ")) + ", for only the owner may; run GRANT " + Table.Name.quote(first.owner()) + " TO " + user(connection)
-                    + ", or let a superuser run " + sql);
+                    .collect(Collectors.joining(", ")) + ", because only the owner can; run GRANT " + Table.Name.quote(first.owner()) + " TO " + user(connection)
+                    + ", or ask a superuser to run " + sql);
         }
     }
 

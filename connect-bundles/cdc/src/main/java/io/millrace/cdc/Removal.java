@@ -25,7 +25,7 @@ final class Removal {
         try (PostgresConnection opened = Sql.connect(properties)) {
             Connection connection = opened.connection();
             if (CaptureConfig.keepsOnDelete(properties)) {
-                LOG.info("connector {} is deleted; its replication slot {} stays on {} ({}=keep) and keeps the log there until a connector of this name goes on from it, or somebody runs {}; {}",
+                LOG.info("connector {} was deleted; its replication slot {} remains on {} ({}=keep) and retains WAL until a connector of the same name resumes from it, or you run {}; {}",
                         name.connector(), properties.get("slot.name"), Sql.address(properties), CaptureConfig.ON_DELETE, dropSlot(properties.get("slot.name")),
                         dropPublication(properties.get("publication.name")));
                 return;
@@ -46,12 +46,12 @@ final class Removal {
                 left.add(dropPublication(publication.name()));
             }
             if (!left.isEmpty()) {
-                LOG.info("connector {} is deleted; what it was given on {} stays; where nobody else needs it, run {}", name.connector(), Sql.address(properties),
+                LOG.info("connector {} was deleted; the slot or publication that it did not create remains on {}; if nothing else needs it, run {}", name.connector(), Sql.address(properties),
                         String.join("; ", left));
             }
         } catch (SQLException | ConnectException e) {
             String slot = CaptureConfig.ownsSlot(properties) ? name.own() : properties.get("slot.name");
-            LOG.warn("connector {} is deleted, but its replication slot {} stays on {} and keeps the log there until somebody runs {}; {} (under the name {} if an earlier version made them): {}", name.connector(), slot,
+            LOG.warn("connector {} was deleted, but its replication slot {} remains on {} and retains WAL until you run {}; {} (under the name {} if an earlier version created them): {}", name.connector(), slot,
                     Sql.address(properties), dropSlot(slot), dropPublication(properties.get("publication.name")), name.former(), e.getMessage());
         }
     }

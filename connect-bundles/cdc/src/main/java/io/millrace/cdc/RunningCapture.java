@@ -10,10 +10,10 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** A task of this process as others see it: those who ask what it does, and those who want something of it. Thread-safe. */
+/** The state of a CDC task in this process, for threads that report its status or send it requests. Thread-safe. */
 final class RunningCapture {
 
-    /** By the connectors' names. */
+    /** Keyed by connector name. */
     private static final Map<String, RunningCapture> ALL = new ConcurrentHashMap<>();
 
     private final String connector;
@@ -46,9 +46,9 @@ final class RunningCapture {
         debezium = null;
     }
 
-    // --- of the task
+    // --- called by the task
 
-    /** @param what of a task that does not read with Debezium's yet */
+    /** @param description the phase of a task whose Debezium task is not running */
     void prepares(String what) {
         phase = what;
         debezium = null;
@@ -60,7 +60,7 @@ final class RunningCapture {
         outdated = false;
     }
 
-    /** @throws ConnectException if somebody has decided that it must not go on */
+    /** @throws ConnectException if {@link #fail} was called */
     void requireWanted() {
         if (failure != null) {
             throw new ConnectException(failure);
@@ -71,7 +71,7 @@ final class RunningCapture {
         return outdated;
     }
 
-    // --- of others
+    // --- called by other threads
 
     String phase() {
         BaseSourceTask<?, ?> reader = debezium;
@@ -79,7 +79,7 @@ final class RunningCapture {
             return phase;
         }
         Notices notices = Notices.of(reader);
-        return notices.readsRows() ? "reads the rows that are there" : notices.incremental() ? "reads changes, and rows that were asked for" : "reads changes";
+        return notices.readsRows() ? "reads the initial snapshot" : notices.incremental() ? "reads changes and an incremental snapshot" : "reads changes";
     }
 
     List<Map<String, Object>> notices() {
@@ -87,13 +87,13 @@ final class RunningCapture {
         return reader == null ? List.of() : Notices.of(reader).latest();
     }
 
-    /** Or is still to. */
+    /** Whether an incremental snapshot is running or requested. */
     boolean readsAskedRows() {
         BaseSourceTask<?, ?> reader = debezium;
         return reader != null && (StreamSignals.of(reader).isWaiting() || Notices.of(reader).incremental());
     }
 
-    /** Whether it does so now, and not with the tables of before. */
+    /** Whether the task is streaming changes with the current set of tables. */
     boolean readsChanges() {
         BaseSourceTask<?, ?> reader = debezium;
         return reader != null && !outdated && !Notices.of(reader).readsRows();
@@ -104,12 +104,12 @@ final class RunningCapture {
         return reader == null ? 0 : Notices.of(reader).completed();
     }
 
-    /** The task fails before it reads anything more. */
+    /** Makes the task fail at its next poll. */
     void fail(String why) {
         failure = why;
     }
 
-    /** Lets the slot go of a task that is paused, and so does not notice by itself that it has failed. */
+    /** Releases the slot of a paused task, which does not poll and so does not notice that it has failed. */
     void stopReading() {
         BaseSourceTask<?, ?> reader = debezium;
         if (failure != null && reader != null) {
@@ -118,21 +118,23 @@ final class RunningCapture {
         }
     }
 
-    /** There is more to capture than when it began: it begins again from where it is. */
+    /** Makes the task restart from its current offset, because the captured tables have changed. */
     void outdate() {
         outdated = true;
     }
 
     /**
-     * @param data  JSON, as Debezium documents it for the type
-     * @param place in the server's log, up to which changes are read first
+     * Queues a signal for the task.
+     *
+     * @param data JSON, as Debezium documents it for the type
+     * @param lsn the task streams changes up to this LSN before it processes the signal
      * @return the signal's id
-     * @throws ConnectException if it cannot be asked for anything now
+     * @throws ConnectException if the task cannot accept signals yet
      */
     String signal(String type, String data, long place) {
         BaseSourceTask<?, ?> reader = debezium;
         if (reader == null) {
-            throw new ConnectException("connector " + connector + " does not read changes yet: it " + phase() + "; try again later");
+            throw new ConnectException("connector " + connector + " is not streaming changes yet: it " + phase() + "; retry later");
         }
         String id = UUID.randomUUID().toString();
         StreamSignals.of(reader).send(new SignalRecord(id, type, data, Map.of()), place);

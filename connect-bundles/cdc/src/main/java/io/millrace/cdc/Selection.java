@@ -49,7 +49,7 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
                 .filter(table -> filter.isIncluded(new TableId(database, table.name().schema(), table.name().table()))).toList();
         if (matched.isEmpty()) {
             throw new ConnectException("no table of database " + database + " matches " + (given == null || given.isBlank()
-                    ? "the connector's settings" : CaptureConfig.TABLES + "=" + given) + "; write schema.table, and create the table first");
+                    ? "the connector's settings" : CaptureConfig.TABLES + "=" + given) + "; name tables as schema.table, and create them first");
         }
         Set<Table.Name> names = matched.stream().map(Table::name).collect(Collectors.toSet());
         boolean wholes = Boolean.parseBoolean(debezium.get(CaptureConfig.VIA_ROOT));
@@ -60,7 +60,7 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
         matched.stream().map(Table::name).filter(published::contains).forEach(name -> topics.putIfAbsent(TableTopics.topic(debezium, name.schema(), name.table()), name));
         for (Table table : matched) {
             boolean meant = named.contains(table.name()) || matched.size() == 1;
-            String reason = table.name().table().equals(OFFSETS_OF_SINKS) && !meant ? "a sink keeps its offsets in it, which are no data of yours; name it in tables if it is meant"
+            String reason = table.name().table().equals(OFFSETS_OF_SINKS) && !meant ? "it holds a JDBC sink's offsets; to capture it anyway, list it in the tables setting"
                     : published.contains(table.name()) ? uncoveredKey(table, all, debezium) : obstacle(table, all, debezium);
             String topic = reason != null || wholes && all.isPartOfAny(table, names) ? null : TableTopics.topic(debezium, table.name().schema(), table.name().table());
             Table.Name owner = topic == null ? table.name() : topics.computeIfAbsent(topic, _ -> table.name());
@@ -91,17 +91,17 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
     /** @return null where there is none */
     private static String obstacle(Table table, Tables all, Map<String, String> debezium) {
         if (!table.logged()) {
-            return "it is unlogged, so its changes are nowhere to be read; run ALTER TABLE " + table.name().quoted() + " SET LOGGED";
+            return "it is unlogged, so its changes are not in the WAL; run ALTER TABLE " + table.name().quoted() + " SET LOGGED";
         }
         if (!PublishedOperations.of(debezium).needIdentity()) {
             return null;
         }
         List<Table> unidentified = all.leaves(table).stream().filter(leaf -> !leaf.identified()).toList();
         if (!unidentified.isEmpty() && table.traits().deferrable()) {
-            return "its primary key is DEFERRABLE and so no replica identity, and the server would refuse every UPDATE and DELETE of it; make the key NOT DEFERRABLE, or, if no"
+            return "its primary key is DEFERRABLE and cannot be a replica identity, so the server would reject every UPDATE and DELETE on it; make the key NOT DEFERRABLE, or, if no"
                     + " transaction ever shifts or swaps keys, run ALTER TABLE " + unidentified.getFirst().name().quoted() + " REPLICA IDENTITY FULL";
         }
-        return unidentified.isEmpty() ? uncoveredKey(table, all, debezium) : "it has neither a primary key nor a replica identity, and the server would refuse every UPDATE and DELETE of it; "
+        return unidentified.isEmpty() ? uncoveredKey(table, all, debezium) : "it has neither a primary key nor a replica identity, so the server would reject every UPDATE and DELETE on it; "
                 + "add a primary key, or run " + unidentified.stream().map(leaf -> "ALTER TABLE " + leaf.name().quoted() + " REPLICA IDENTITY FULL")
                 .collect(Collectors.joining("; "));
     }
@@ -112,7 +112,7 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
             return null;
         }
         return all.leaves(table).stream().filter(leaf -> leaf.traits().uncoveredKey()).findFirst().map(leaf -> "its replica identity is an index without the columns of the primary"
-                + " key, so the log does not tell which key was updated or deleted; run ALTER TABLE " + leaf.name().quoted()
+                + " key, so the WAL does not show which key was updated or deleted; run ALTER TABLE " + leaf.name().quoted()
                 + " REPLICA IDENTITY DEFAULT (or FULL), or name the columns of that index in message.key.columns").orElse(null);
     }
 
@@ -132,7 +132,7 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
         List<String> warnings = new ArrayList<>();
         leftOut.forEach((table, reason) -> {
             if (!table.table().equals(OFFSETS_OF_SINKS)) {
-                warnings.add("table " + table.quoted() + " is left out: " + reason);
+                warnings.add("table " + table.quoted() + " is skipped: " + reason);
             }
         });
         warnings.addAll(gaps());
@@ -144,13 +144,13 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
         List<String> warnings = new ArrayList<>();
         for (Table table : CaptureConfig.streams(debezium) ? tables : List.<Table>of()) {
             if (table.traits().deferrable() && !hasOwnKey(table, debezium)) {
-                warnings.add("table " + table.name().quoted() + " has a DEFERRABLE primary key; when a transaction shifts or swaps keys, copies lose rows until they are sent again"
+                warnings.add("table " + table.name().quoted() + " has a DEFERRABLE primary key; when a transaction shifts or swaps keys, downstream copies lose rows until you resend them"
                         + " with millrace capture snapshot: make the key NOT DEFERRABLE, or name other unique columns in message.key.columns");
             }
             List<String> generated = generated(table);
             if (!generated.isEmpty()) {
-                warnings.add("the server's log does not have the generated columns " + generated + " of " + table.name().quoted()
-                        + ", so only snapshots have them and copies keep outdated values; define them as generated in copies, and name them in column.exclude.list");
+                warnings.add("the WAL does not contain the generated columns " + generated + " of " + table.name().quoted()
+                        + ", so only snapshots have them and downstream copies keep outdated values; define them as generated in the copies, and list them in column.exclude.list");
             }
         }
         return warnings;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a capture does to the server, and what that means for whoever works with the database, in sentences. Changes nothing itself. */
+/** Describes a CDC connector's effects on the server and its users, one sentence each. Read-only. */
 final class ServerChanges {
 
     private final Connection connection;
@@ -37,29 +37,29 @@ final class ServerChanges {
     private void readRows(Selection selection) {
         if (Position.takesRows(properties)) {
             long rows = selection.leaves().stream().mapToLong(Table::rows).sum();
-            told.add("the rows of " + names(selection.tables()) + (rows == 0 ? "" : ", about " + rows + ",")
-                    + " are read once, in one transaction; nobody has to wait for it, but VACUUM clears nothing away until it ends");
+            told.add("the initial snapshot reads " + names(selection.tables()) + (rows == 0 ? "" : " (about " + rows + " rows)")
+                    + " in one transaction; it blocks no writer, but VACUUM cannot remove newer dead rows until it ends");
         }
     }
 
     private void publish(Publication publication, Selection selection) {
         List<String> statements = publication.changes(selection, CaptureConfig.ownsPublication(properties));
-        told.add("publication " + publication.name() + " tells of their changes" + (statements.isEmpty() ? "" : "; for that this is run, which no writer waits for: "
+        told.add("publication " + publication.name() + " publishes the changes of the captured tables" + (statements.isEmpty() ? "" : "; the connector runs these statements, which block no writer: "
                 + String.join("; ", statements)));
         if (PublishedOperations.of(properties).needIdentity()) {
-            told.add("while they are published, the server refuses UPDATE and DELETE on a table that loses its primary key and has no replica identity");
+            told.add("the server rejects UPDATE and DELETE on a published table that loses its primary key and has no replica identity");
         }
     }
 
     private void identify(Selection selection) {
         if (properties.containsKey("replica.identity.autoset.values")) {
-            told.add("replica identities are set as replica.identity.autoset.values says, by ALTER TABLE, for which writers wait a moment");
+            told.add("replica identities are set according to replica.identity.autoset.values with ALTER TABLE, which blocks writers briefly");
             return;
         }
         List<Table> keysOnly = selection.leaves().stream().filter(table -> !table.whole()).toList();
         if (!keysOnly.isEmpty() && PublishedOperations.of(properties).needIdentity()) {
-            told.add("replica identities stay as they are: of a row in " + names(keysOnly) + " that is updated or deleted, events tell the key and not what else was in it;"
-                    + " ALTER TABLE name REPLICA IDENTITY FULL changes that, and makes the server's log longer");
+            told.add("replica identities are not changed: update and delete events of " + names(keysOnly) + " contain only the key of the old row;"
+                    + " ALTER TABLE name REPLICA IDENTITY FULL adds the other columns, and increases the WAL volume");
         }
     }
 
@@ -68,14 +68,14 @@ final class ServerChanges {
         boolean there = ReplicationSlot.find(connection, slot).isPresent();
         String limit = Sql.text(connection, "SELECT current_setting('max_slot_wal_keep_size', true)");
         SlotLimits limits = SlotLimits.of(properties);
-        told.add("replication slot " + slot + (there ? " is there already" : " is made") + "; the server keeps its log on disk until the connector has read it, also while the connector is"
+        told.add("replication slot " + slot + (there ? " already exists" : " is created") + "; the server retains WAL on disk until the connector has read it, even while the connector is"
                 + " stopped or the node is down, " + (limit == null || limit.equals("-1") ? "without limit (max_slot_wal_keep_size = -1)" : "up to max_slot_wal_keep_size = " + limit)
                 + "; " + limits);
     }
 
     private void end() {
-        told.add(CaptureConfig.keepsOnDelete(properties) ? "all this stays when the connector is deleted (" + CaptureConfig.ON_DELETE + "=keep)"
-                : "what the connector has made is taken away when it is deleted (" + CaptureConfig.ON_DELETE + "=drop)");
+        told.add(CaptureConfig.keepsOnDelete(properties) ? "the slot and the publication remain when the connector is deleted (" + CaptureConfig.ON_DELETE + "=keep)"
+                : "the objects that the connector created are dropped when it is deleted (" + CaptureConfig.ON_DELETE + "=drop)");
     }
 
     private static String names(List<Table> tables) {

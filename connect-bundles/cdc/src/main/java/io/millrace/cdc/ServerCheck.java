@@ -53,7 +53,7 @@ final class ServerCheck {
             return Finding.problem(e.getMessage());
         } catch (SQLException e) {
             return Finding.problem("cannot connect to " + Sql.address(properties) + " as " + properties.getOrDefault("database.user", "") + ": "
-                    + (e.getCause() instanceof UnknownHostException ? "there is no host of that name; correct it" : e.getMessage()));
+                    + (e.getCause() instanceof UnknownHostException ? "unknown host; correct the host name" : e.getMessage()));
         }
     }
 
@@ -61,9 +61,9 @@ final class ServerCheck {
         try (PostgresConnection opened = Sql.connect(properties)) {
             Connection connection = opened.connection();
             return selection(connection, properties, Publication.of(connection, properties.get("publication.name"))).leftOut().entrySet().stream()
-                    .map(table -> "table " + table.getKey().quoted() + " is left out: " + table.getValue()).toList();
+                    .map(table -> "table " + table.getKey().quoted() + " is skipped: " + table.getValue()).toList();
         } catch (SQLException e) {
-            throw new ConnectException("cannot ask " + Sql.address(properties) + ": " + e.getMessage(), e);
+            throw new ConnectException("cannot query " + Sql.address(properties) + ": " + e.getMessage(), e);
         }
     }
 
@@ -78,11 +78,11 @@ final class ServerCheck {
         if (!"logical".equals(level) && !switches) {
             throw new ConnectException("PostgreSQL at " + Sql.address(properties) + " has wal_level=" + level
                     + "; run ALTER SYSTEM SET wal_level = logical and restart the server" + (Sql.isTrue(connection, "SELECT EXISTS (SELECT 1 FROM pg_roles WHERE rolname = 'rds_superuser')")
-                    ? ", on Amazon RDS by the parameter rds.logical_replication = 1" : ""));
+                    ? "; on Amazon RDS, set the parameter rds.logical_replication = 1" : ""));
         }
         if (!Sql.isTrue(connection, REPLICATES)) {
             String user = Sql.text(connection, "SELECT quote_ident(current_user)");
-            throw new ConnectException("user " + user + " of " + Sql.address(properties) + " may not replicate; run "
+            throw new ConnectException("user " + user + " of " + Sql.address(properties) + " lacks the replication privilege; run "
                     + (Sql.isTrue(connection, "SELECT EXISTS (SELECT 1 FROM pg_roles WHERE rolname = 'rds_replication')") ? "GRANT rds_replication TO " + user
                     : "ALTER ROLE " + user + " REPLICATION"));
         }
@@ -112,8 +112,8 @@ final class ServerCheck {
         List<String> unidentified = tables.all().values().stream().filter(table -> table.logged() && !table.partitioned() && !table.identified())
                 .map(table -> table.name().quoted()).toList();
         if (!unidentified.isEmpty() && PublishedOperations.of(properties).needIdentity()) {
-            throw new ConnectException("a publication of all tables would make the server refuse every UPDATE and DELETE of " + String.join(", ", unidentified)
-                    + ", which have neither a primary key nor a replica identity; run ALTER TABLE ... REPLICA IDENTITY FULL on them, or leave publication.autocreate.mode out");
+            throw new ConnectException("a publication of all tables would make the server reject every UPDATE and DELETE on " + String.join(", ", unidentified)
+                    + ", which have neither a primary key nor a replica identity; run ALTER TABLE ... REPLICA IDENTITY FULL on them, or remove publication.autocreate.mode");
         }
     }
 

@@ -16,7 +16,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Something that a running task is asked to do. Its types and data are those that Debezium documents; tables may have any spelling. */
+/** Sends a Debezium signal to a running task. Tables can be named in any form that {@code tables} accepts. */
 final class Signal {
 
     private static final Logger LOG = LoggerFactory.getLogger(Signal.class);
@@ -24,17 +24,20 @@ final class Signal {
     private static final String TABLES = "data-collections";
     private static final String CONDITIONS = "additional-conditions";
     private static final Set<String> TYPES = Set.of("execute-snapshot", "stop-snapshot", "pause-snapshot", "resume-snapshot", "log");
-    /** Up to there the log tells of the columns that tables have. */
+    /** The current LSN. The WAL up to it contains every schema change that queries can see now. */
     private static final String PLACE = "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'::pg_lsn)::text";
     private static final Duration NUDGE = Duration.ofMillis(300);
 
     private Signal() {}
 
-    /** @throws ConfigException if it cannot be understood, @throws ConnectException if there is no task that could heed it */
+    /**
+     * @throws ConfigException if the signal is invalid
+     * @throws ConnectException if no task can process it
+     */
     static Map<String, Object> send(Map<String, String> properties, Map<String, Object> signal) {
         String type = String.valueOf(signal.getOrDefault("type", "execute-snapshot"));
         if (!TYPES.contains(type)) {
-            throw new ConfigException("there is no signal of type " + type + "; use one of " + TYPES.stream().sorted().collect(Collectors.joining(", ")));
+            throw new ConfigException("unknown signal type " + type + "; use one of " + TYPES.stream().sorted().collect(Collectors.joining(", ")));
         }
         Object given = signal.getOrDefault("data", Map.of());
         if (!(given instanceof Map<?, ?> plain)) {
@@ -59,12 +62,12 @@ final class Signal {
                 data.put(TABLES, tables.stream().map(Table.Name::pattern).toList());
             }
             String id = running.signal(type, JSON.writeValueAsString(data), place);
-            Thread.ofVirtual().name("capture-nudge-" + name.connector()).start(() -> nudge(properties, running));
+            Thread.ofVirtual().name("capture-snapshot-heartbeats-" + name.connector()).start(() -> nudge(properties, running));
             return Map.of("id", id, "type", type);
         } catch (SQLException e) {
-            throw new ConnectException("cannot ask " + Sql.address(properties) + ": " + e.getMessage(), e);
+            throw new ConnectException("cannot query " + Sql.address(properties) + ": " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
-            throw new ConfigException("data is not what JSON can have: " + e.getMessage());
+            throw new ConfigException("data cannot be serialized as JSON: " + e.getMessage());
         }
     }
 
@@ -77,16 +80,19 @@ final class Signal {
         Set<Table.Name> named = TableList.of(list, properties.get("database.dbname"), all).named();
         for (Table.Name table : named) {
             if (!captured.contains(table)) {
-                throw new ConfigException("table " + table.quoted() + " is not captured by this connector; add it to tables, which brings its rows by itself");
+                throw new ConfigException("table " + table.quoted() + " is not captured by this connector; add it to the tables setting, which also takes a snapshot of it");
             }
         }
         if (named.isEmpty()) {
-            throw new ConfigException(TABLES + " names no table; leave it out to mean all that are captured");
+            throw new ConfigException(TABLES + " matches no table; omit it to select all captured tables");
         }
         return List.copyOf(named);
     }
 
-    /** Debezium reads the next rows when it hears of a change. Where nothing changes it would wait for the next heartbeat. */
+    /**
+     * Writes heartbeats while the snapshot runs. Debezium reads the next chunk only when it receives a change, so on an
+     * idle server it would wait for each regular heartbeat.
+     */
     private static void nudge(Map<String, String> properties, RunningCapture running) {
         try (PostgresConnection opened = Sql.connect(properties)) {
             if (Sql.isTrue(opened.connection(), Publication.STANDBY)) {
@@ -100,7 +106,7 @@ final class Signal {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (SQLException | ConnectException e) {
-            LOG.debug("rows that were asked for wait for the next change at {}", Sql.address(properties), e);
+            LOG.debug("cannot write heartbeats to {}; the incremental snapshot continues with the next change", Sql.address(properties), e);
         }
     }
 }

@@ -16,19 +16,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rows that became others when their table was changed: a column was added with a value for them, or has another name or type, or a partition was attached. The server's log does not tell of
- * them, so they are sent again, beside the changes. What is still to be sent is noted on the publication until it has come. For one thread.
+ * Detects DDL that changes rows without row events in the WAL: a column is added with a value, renamed or retyped, or a
+ * partition is attached. The affected tables get an incremental snapshot. Pending snapshots are recorded in the
+ * publication's comment until they complete. Not thread-safe.
  */
 final class SilentChanges {
 
     private static final Logger LOG = LoggerFactory.getLogger(SilentChanges.class);
     private static final String AGAIN = "rows to come again: ";
-    /** Looks after which a snapshot that nobody has heard of is asked for again. */
+    /** The number of checks after which a snapshot that has neither started nor completed is requested again. */
     private static final int PATIENCE = 4;
 
     private final Map<String, String> properties;
     private final String connector;
-    /** Whom the rows were asked of, and how many such wishes it had fulfilled then. */
+    /** The task that the snapshot was requested from, and its count of completed snapshots at that time. */
     private RunningCapture asked;
     private int fulfilled;
     private int looks;
@@ -39,7 +40,7 @@ final class SilentChanges {
         this.connector = CaptureConfig.name(properties).connector();
     }
 
-    /** The notes with lines for tables that have none yet: a change must be noticed even if it comes before the first look. */
+    /** Adds notes for tables that have none, so that DDL before the first check is detected. */
     static List<String> withNewTables(Connection connection, List<String> notes, Selection selection) throws SQLException {
         Set<String> withColumns = notes.stream().map(TableColumns::read).filter(Objects::nonNull).map(Map.Entry::getKey).collect(Collectors.toSet());
         Set<String> withParts = notes.stream().map(TableParts::read).filter(Objects::nonNull).map(Map.Entry::getKey).collect(Collectors.toSet());
@@ -57,13 +58,13 @@ final class SilentChanges {
         return lines;
     }
 
-    /** @return whether there is something to look after, though no table changes */
+    /** @return whether another check is needed even if the catalog does not change */
     boolean look(Connection connection, RunningCapture running, Publication publication, Selection selection) throws SQLException {
         if (!running.readsChanges() || !publication.changeable() || !publication.awaited(selection).isEmpty()) {
             return true;
         }
         if (Sql.isTrue(connection, Publication.STANDBY)) {
-            // Nothing can be noted there.
+            // A standby is read-only, so the notes cannot be updated.
             return false;
         }
         Map<String, TableColumns> known = new LinkedHashMap<>();
@@ -90,16 +91,16 @@ final class SilentChanges {
         for (Map.Entry<Table.Name, TableColumns> table : now.entrySet()) {
             TableColumns before = known.get(table.getKey().quoted());
             if (before != null && table.getValue().changesRows(before)) {
-                LOG.info("connector {} sends the rows of {} again: its columns were changed, and its rows with them", connector, table.getKey().quoted());
+                LOG.info("connector {} takes a new snapshot of {}: a column change has changed its rows", connector, table.getKey().quoted());
                 more |= again.add(table.getKey().quoted());
-                // What is on its way may be of before.
+                // A snapshot in progress may have read the old rows.
                 asked = null;
             }
         }
         Tables all = Tables.of(connection);
         for (Table table : selection.tables()) {
             if (gainedRows(connection, running, table, all, knownParts.remove(table.name().quoted()))) {
-                LOG.info("connector {} sends the rows of {} again: a partition with rows was attached", connector, table.name().quoted());
+                LOG.info("connector {} takes a new snapshot of {}: a partition with rows was attached", connector, table.name().quoted());
                 more |= again.add(table.name().quoted());
                 asked = null;
             }
@@ -118,14 +119,18 @@ final class SilentChanges {
         return !again.isEmpty();
     }
 
-    /** Warns if the table has lost a part. @param before null if the table is new to the capture */
+    /**
+     * Returns whether a partition with rows was attached. Adds a warning if the table has lost a partition.
+     *
+     * @param before null if the table was not captured before
+     */
     private static boolean gainedRows(Connection connection, RunningCapture running, Table table, Tables all, TableParts before) throws SQLException {
         if (before == null) {
             return false;
         }
         if (!TableParts.of(table, all).oids().containsAll(before.oids())) {
             running.warnings().add(Warnings.rowsRemain(table.partitioned() ? "a partition of " + table.name().quoted() + " was dropped or detached"
-                    : "table " + table.name().quoted() + " was replaced by another of its name"));
+                    : "table " + table.name().quoted() + " was replaced by another table of the same name"));
         }
         for (Table leaf : table.partitioned() ? all.leaves(table) : List.<Table>of()) {
             if (!before.oids().contains(leaf.traits().oid()) && TableParts.broughtRows(connection, leaf, all)) {
@@ -135,7 +140,7 @@ final class SilentChanges {
         return false;
     }
 
-    /** Not at the first look that finds them, for the last of them may not be committed yet. */
+    /** Returns true one check after the snapshot completes, because its last rows may not be committed yet. */
     private boolean hasCome(RunningCapture running) {
         if (asked != running) {
             return false;
@@ -158,7 +163,7 @@ final class SilentChanges {
             looks = 0;
             come = false;
         } catch (ConnectException e) {
-            LOG.debug("connector {} cannot send rows of {} again yet", connector, tables, e);
+            LOG.debug("connector {} cannot request a snapshot of {} yet", connector, tables, e);
         }
     }
 }

@@ -4,10 +4,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * How much of the server's log a slot may keep before somebody is told, and before it is dropped.
+ * Limits on the WAL that a slot may retain before the node logs a warning, and before it drops the slot.
  *
- * @param warn in bytes; 0 for never
- * @param drop in bytes; 0 for never
+ * @param warn in bytes; 0 disables the warning
+ * @param drop in bytes; 0 never drops the slot
  */
 record SlotLimits(long warn, long drop) {
 
@@ -22,9 +22,9 @@ record SlotLimits(long warn, long drop) {
     }
 
     /**
-     * Once for each time that it has doubled, so that a log that grows for days does not fill another one.
+     * Returns true once each time the retained WAL doubles, so that days of growth do not flood the node's log.
      *
-     * @param told how much it was when somebody was told last; 0 if nobody was
+     * @param warnedAt the retained bytes at the last warning; 0 if there was none
      */
     boolean worthTelling(long kept, long told) {
         return warn > 0 && kept > Math.max(warn, 2 * told);
@@ -42,7 +42,7 @@ record SlotLimits(long warn, long drop) {
 
     @Override
     public String toString() {
-        return (warn > 0 ? "the node warns from " + size(warn) + " on (" + CaptureConfig.WARN_BYTES + ")" : "nobody is warned (" + CaptureConfig.WARN_BYTES + "=0)")
-                + (drop > 0 ? " and drops the slot beyond " + size(drop) + " (" + CaptureConfig.DROP_BYTES + ")" : " and never drops the slot (" + CaptureConfig.DROP_BYTES + "=0)");
+        return (warn > 0 ? "the node warns above " + size(warn) + " (" + CaptureConfig.WARN_BYTES + ")" : "the node never warns (" + CaptureConfig.WARN_BYTES + "=0)")
+                + (drop > 0 ? " and drops the slot above " + size(drop) + " (" + CaptureConfig.DROP_BYTES + ")" : " and never drops the slot (" + CaptureConfig.DROP_BYTES + "=0)");
     }
 }

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks every few seconds how much of the server's log a connector's slot keeps, whether or not the connector runs: tells of it, warns, and drops the slot beyond
- * the user's limit. On the way it notices tables that have come.
+ * Periodically checks how much WAL a connector's slot retains, whether or not the connector is running. Reports it as a
+ * metric, warns, and drops the slot above the configured limit. Also detects new and altered tables.
  */
 final class SlotWatch implements AutoCloseable, MeterSource {
 
@@ -30,9 +30,9 @@ final class SlotWatch implements AutoCloseable, MeterSource {
     private static final Duration LAST_READER = Duration.ofSeconds(10);
     private static final Duration PAUSED = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(100);
-    private static final Meter KEPT = Meter.gauge("millrace_capture_slot_kept_bytes", "Log that a database server keeps on its disk for a connector's replication slot.");
+    private static final Meter KEPT = Meter.gauge("millrace_capture_slot_kept_bytes", "Bytes of WAL that a database server retains for a connector's replication slot.");
 
-    /** Another text whenever a table has come, has other columns, or has got what it takes to be captured. */
+    /** A catalog fingerprint. It changes when a table is created or its columns, key or replica identity change. */
     private static final String CATALOGUE = """
             SELECT concat_ws(' ', count(*), max(oid::bigint), count(*) FILTER (WHERE relreplident <> 'd'), (SELECT count(*) FROM pg_index WHERE indisprimary),
                 (SELECT sum(indexrelid::bigint) FROM pg_index WHERE indisreplident), (SELECT sum(inhrelid::bigint) FROM pg_inherits), sum(hashtext(relname || relreplident::text)::bigint),
@@ -47,7 +47,7 @@ final class SlotWatch implements AutoCloseable, MeterSource {
     private final Thread thread;
     private final ServiceRegistration<MeterSource> meters;
     private volatile long kept;
-    // Of the thread.
+    // Used by the monitor thread only.
     private long told;
     private String catalogue = "";
 
@@ -57,7 +57,7 @@ final class SlotWatch implements AutoCloseable, MeterSource {
         this.limits = SlotLimits.of(properties);
         this.pause = pause;
         this.silent = new SilentChanges(properties);
-        this.thread = Thread.ofVirtual().name("capture-watch-" + connector).unstarted(this::watch);
+        this.thread = Thread.ofVirtual().name("capture-slot-monitor-" + connector).unstarted(this::watch);
         Bundle bundle = FrameworkUtil.getBundle(SlotWatch.class);
         this.meters = bundle == null || bundle.getBundleContext() == null ? null : bundle.getBundleContext().registerService(MeterSource.class, this, null);
     }
@@ -82,8 +82,8 @@ final class SlotWatch implements AutoCloseable, MeterSource {
             } catch (InterruptedException _) {
                 return;
             } catch (SQLException | RuntimeException e) {
-                // Whoever runs the connector is told by its task.
-                LOG.debug("the slot of connector {} cannot be looked at", connector, e);
+                // The task reports connection problems to the operator.
+                LOG.debug("cannot check the replication slot of connector {}", connector, e);
             }
             try {
                 Thread.sleep(pause);
@@ -100,8 +100,8 @@ final class SlotWatch implements AutoCloseable, MeterSource {
             drop(connection, slot.get());
         } else if (limits.worthTelling(kept, told)) {
             told = kept;
-            LOG.warn("replication slot {} of connector {} keeps {} of the server's log at {} on its disk{}", slot.get().name(), connector, SlotLimits.size(kept), Sql.address(properties),
-                    RunningCapture.find(connector).isPresent() ? ": the connector is paused, or changes come faster than they are read" : ": the connector does not run; start it or delete it");
+            LOG.warn("replication slot {} of connector {} retains {} of WAL on {}{}", slot.get().name(), connector, SlotLimits.size(kept), Sql.address(properties),
+                    RunningCapture.find(connector).isPresent() ? ": the connector is paused, or cannot keep up with the changes" : ": the connector is not running; start it or delete it");
         } else if (kept < limits.warn() / 2) {
             told = 0;
         }
@@ -115,7 +115,7 @@ final class SlotWatch implements AutoCloseable, MeterSource {
         }
     }
 
-    /** Tables that the settings take in, and that were made since the capture began. */
+    /** Handles tables that match the settings and were created or altered since the task started. */
     private void lookForTables(Connection connection, RunningCapture running) throws SQLException {
         Publication publication = Publication.of(connection, properties.get("publication.name"));
         if (!publication.exists() || !CaptureConfig.ownsPublication(properties)) {
@@ -128,40 +128,40 @@ final class SlotWatch implements AutoCloseable, MeterSource {
             running.warnings().conditions(selection.warnings());
             List<Table.Name> unfit = selection.leftOut().keySet().stream().filter(publication.listed()::contains).toList();
             if (!unfit.isEmpty() && publication.changeable()) {
-                running.warnings().add("the replica identity of " + unfit + " was changed while it was captured; compare its copies, which may have lost a row");
+                running.warnings().add("the replica identity of " + unfit + " was changed while it was captured; downstream copies may have lost a row, so compare them with the source");
                 running.outdate();
                 catalogue = "";
             } else if (!missing.isEmpty()) {
                 publication.requireRights(connection, selection, publication.changes(selection, true));
-                LOG.info("connector {} takes in {}, which has come", connector, missing.stream().map(table -> table.name().quoted()).toList());
+                LOG.info("connector {} starts capturing new tables {}", connector, missing.stream().map(table -> table.name().quoted()).toList());
                 running.outdate();
-                // It may have been beginning at this moment, with the tables of before.
+                // The task may be starting right now with the old set of tables, so check again.
                 catalogue = "";
             } else if (silent.look(connection, running, publication, selection)) {
                 catalogue = "";
             }
         } catch (ConnectException e) {
-            LOG.debug("connector {} cannot take in what has come", connector, e);
+            LOG.debug("connector {} cannot apply changes to its set of tables", connector, e);
             if (ServerCheck.hasUncoveredKey(connection, publication)) {
-                // The task's new start names the table, and fails rather than send wrong keys.
+                // The restart fails with the table's name instead of sending wrong keys.
                 running.outdate();
             } else {
-                running.warnings().conditions(List.of("changes of the tables are not followed: " + e.getMessage()));
+                running.warnings().conditions(List.of("cannot follow schema changes: " + e.getMessage()));
             }
         }
     }
 
     private void drop(Connection connection, ReplicationSlot slot) throws SQLException {
-        String why = "replication slot " + slot.name() + " kept " + SlotLimits.size(slot.kept()) + " of the server's log, more than " + CaptureConfig.DROP_BYTES + " allows";
-        LOG.error("connector {}: {}; it is dropped", connector, why);
+        String why = "replication slot " + slot.name() + " retained " + SlotLimits.size(slot.kept()) + " of WAL, more than " + CaptureConfig.DROP_BYTES + " allows";
+        LOG.error("connector {}: {}; dropping the slot", connector, why);
         RunningCapture.find(connector).ifPresent(running -> running.fail(why));
         long begin = System.nanoTime();
-        // The task may have begun anew meanwhile, with another slot of the name.
+        // The task may have restarted meanwhile with a new slot of the same name.
         for (Optional<ReplicationSlot> now = Optional.of(slot); now.isPresent() && limits.exceeded(now.get().kept()); now = ReplicationSlot.find(connection, slot.name())) {
             if (now.get().reader() == null) {
                 ReplicationSlot.drop(connection, slot.name());
             } else if (System.nanoTime() - begin > LAST_READER.toNanos()) {
-                LOG.error("connector {}: replication slot {} cannot be dropped, for {} reads from it", connector, slot.name(), now.get().reader());
+                LOG.error("connector {}: cannot drop replication slot {}, because it is in use by {}", connector, slot.name(), now.get().reader());
                 return;
             } else {
                 if (System.nanoTime() - begin > PAUSED.toNanos()) {

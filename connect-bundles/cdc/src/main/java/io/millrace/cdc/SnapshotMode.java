@@ -5,12 +5,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What Debezium's option {@code snapshot.mode} asks for.
+ * The behaviour that Debezium's {@code snapshot.mode} setting selects.
  *
- * @param rows      whether the rows that are there are read
- * @param changes   whether changes are read after them
- * @param eachStart whether the rows come again whenever the task starts
- * @param own       whether a class of the user's decides about rows, which nobody can foresee
+ * @param rows whether existing rows are read in a snapshot
+ * @param changes whether changes are streamed afterwards
+ * @param eachStart whether the snapshot is repeated at every task start
+ * @param custom whether a user-supplied class decides about snapshots, so that the behaviour is unknown
  */
 public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boolean own) {
 
@@ -32,7 +32,7 @@ public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boo
         };
     }
 
-    /** The same settings for a task that has begun, so that its rows do not come once more. */
+    /** Returns the settings for an internal restart, which must not repeat the snapshot. */
     public static Map<String, String> begun(Map<String, String> debezium) {
         if (!of(debezium).eachStart) {
             return debezium;
@@ -43,13 +43,13 @@ public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boo
     }
 
     /**
-     * What to say where rows are read anew, and what was deleted since the last reading is nowhere to be had.
+     * Returns the warning for a new snapshot that cannot report the rows deleted since the last offset.
      *
-     * @param why what has happened
+     * @param reason why the snapshot is needed
      */
     public static String anew(String connector, String why) {
         String path = "/connectors/" + connector;
-        return "connector " + connector + ": " + why + "; its rows are read anew. Rows that were deleted meanwhile stay in copies that were made from its topics: compare them with the"
-                + " tables, or empty them between PUT " + path + "/stop with DELETE " + path + "/offsets and PUT " + path + "/resume";
+        return "connector " + connector + ": " + why + "; taking a new snapshot. Rows deleted in the meantime remain in downstream copies: compare the copies with the"
+                + " source, or rebuild them: PUT " + path + "/stop, DELETE " + path + "/offsets, empty the copies, PUT " + path + "/resume";
     }
 }

@@ -5,16 +5,17 @@ import java.lang.reflect.Method;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * Stops Debezium's tasks. Their {@code stop()} waits for the thread that reads the database, and that one may wait for room in the queue between them: with MySQL for
- * ever, and with its transaction open. Nobody polls any more then, so the queue is emptied here. What was in it is read again from the stored position.
+ * Stops a Debezium task without a deadlock. Its {@code stop()} waits for the thread that reads the database, and that
+ * thread may be blocked on the full event queue: with MySQL forever, and with its transaction open. The runtime no
+ * longer polls at that point, so this class drains the queue. The drained events are read again from the stored offset.
  */
 public final class Stopping {
 
     private Stopping() {}
 
-    /** On return nothing of it is open on the server. What others poll of it meanwhile has gaps and must not be used. */
+    /** Releases all of the task's server resources. Records that are polled concurrently have gaps; discard them. */
     public static void stop(SourceTask debezium) {
-        Thread emptying = Thread.ofVirtual().name("debezium-queue-emptied").start(() -> empty(debezium));
+        Thread emptying = Thread.ofVirtual().name("debezium-queue-drain").start(() -> empty(debezium));
         try {
             debezium.stop();
         } finally {
@@ -24,16 +25,16 @@ public final class Stopping {
 
     private static void empty(SourceTask debezium) {
         try {
-            // Its poll() would wait for stop().
+            // The public poll() would block until stop() returns.
             Method poll = method(debezium.getClass(), "doPoll");
             poll.setAccessible(true);
             while (!Thread.interrupted()) {
                 poll.invoke(debezium);
             }
         } catch (InvocationTargetException _) {
-            // Interrupted, or the reading has ended with a failure, or it has never begun.
+            // Interrupted, or the task has failed or was never started.
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Debezium's task is another than expected: " + e, e);
+            throw new IllegalStateException("cannot drain the task of this Debezium version: " + e, e);
         }
     }
 

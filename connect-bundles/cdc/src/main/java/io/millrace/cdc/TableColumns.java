@@ -12,16 +12,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The columns of a table, by their numbers, which stay when a column gets another name. It has a line of text, so that a capture remembers how they were.
+ * A table's columns by {@code attnum}, which survives a rename. Stored as one line of the publication's comment.
  *
- * @param forms what a column's rows depend on: a code of its name and type
- * @param given whether the rows of before got a value in it when it was added; not in the text
+ * @param signatures a hash of each column's name and type
+ * @param hasDefault whether existing rows got a value when the column was added; not stored
  */
 record TableColumns(Map<Integer, String> forms, Map<Integer, Boolean> given) {
 
     private static final Pattern LINE = Pattern.compile("columns of (.+): ((?:\\d+=[0-9a-f]+ ?)*)");
 
-    /** Types of one group print a value in the same way. */
+    /** Types that print values identically, such as all integer types, get the same hash. */
     private static final String QUERY = """
             SELECT n.nspname, c.relname, attnum, to_hex(hashtext(attname || ' ' || CASE WHEN atttypid IN ('int2'::regtype, 'int4'::regtype, 'int8'::regtype) THEN 'whole'
                   WHEN atttypid IN ('text'::regtype, 'varchar'::regtype) THEN 'text' ELSE format_type(atttypid, atttypmod) END) & 16777215),
@@ -41,7 +41,7 @@ record TableColumns(Map<Integer, String> forms, Map<Integer, Boolean> given) {
         return tables;
     }
 
-    /** @return null if the line is about something else */
+    /** @return null if the line does not describe columns */
     static Map.Entry<String, TableColumns> read(String line) {
         Matcher parts = LINE.matcher(line);
         return !parts.matches() ? null : Map.entry(parts.group(1), new TableColumns(Arrays.stream(parts.group(2).split(" ")).filter(column -> !column.isEmpty())
@@ -52,7 +52,7 @@ record TableColumns(Map<Integer, String> forms, Map<Integer, Boolean> given) {
         return "columns of " + table.quoted() + ": " + forms.entrySet().stream().map(column -> column.getKey() + "=" + column.getValue()).collect(Collectors.joining(" "));
     }
 
-    /** Whether rows are others than they were with the columns of before, though nobody has written to them. What is gone with a column is in no row. */
+    /** Whether the column changes since {@code before} changed existing rows. Dropping a column does not count. */
     boolean changesRows(TableColumns before) {
         return forms.entrySet().stream().anyMatch(column -> !column.getValue().equals(before.forms.get(column.getKey()))
                 && (before.forms.containsKey(column.getKey()) || given.get(column.getKey())));

@@ -38,7 +38,7 @@ record TableList(SequencedSet<Table.Name> named, String include) {
                 named.add(found.get().name());
                 patterns.add(found.get().name().pattern());
             } else if (isName(item)) {
-                throw new ConnectException("there is no table " + item + " in database " + database + "; create it or take it out of tables" + similar(item, tables));
+                throw new ConnectException("table " + item + " does not exist in database " + database + "; create it or remove it from the tables setting" + similar(item, tables));
             } else {
                 patterns.add(item.replaceAll("\\s+", ""));
             }
@@ -78,6 +78,6 @@ record TableList(SequencedSet<Table.Name> named, String include) {
     private static String similar(String item, Tables tables) {
         String table = item.substring(item.lastIndexOf('.') + 1).replace("\"", "").toLowerCase(Locale.ROOT);
         return tables.all().keySet().stream().filter(name -> name.table().toLowerCase(Locale.ROOT).equals(table)).findFirst()
-                .map(name -> "; there is " + name.quoted()).orElse("");
+                .map(name -> "; did you mean " + name.quoted() + "?").orElse("");
     }
 }

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The relations that hold a table's rows: the table itself, or its partitions. The log says nothing when they come and go with their rows, so a capture remembers
- * them in a line of text.
+ * The relations that hold a table's rows: the table itself, or its partitions. The WAL has no row events when one is
+ * attached, detached or dropped, so their OIDs are stored as one line of the publication's comment.
  */
 record TableParts(Set<Long> oids) {
 
@@ -22,7 +22,7 @@ record TableParts(Set<Long> oids) {
         return new TableParts(all.leaves(table).stream().map(leaf -> leaf.traits().oid()).collect(Collectors.toCollection(TreeSet::new)));
     }
 
-    /** @return null if the line is about something else */
+    /** @return null if the line does not describe partitions */
     static Map.Entry<String, TableParts> read(String line) {
         Matcher parts = LINE.matcher(line);
         return !parts.matches() ? null
@@ -33,9 +33,12 @@ record TableParts(Set<Long> oids) {
         return "parts of " + table.quoted() + ": " + oids.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
-    /** Whether a partition had rows when it was attached; one that was created empty needs no snapshot. Such rows are older than the attachment, and come first. */
+    /**
+     * Whether a partition had rows when it was attached; one that was created empty needs no snapshot. Such rows are
+     * older than the attachment and come first in a scan.
+     */
     static boolean broughtRows(Connection connection, Table partition, Tables all) throws SQLException {
-        // Below another new partition, its own attachment is not the one that counts.
+        // For a subpartition, the attachment of its parent counts too.
         Table parent = all.all().get(partition.parent());
         String attachments = partition.traits().oid() + (parent == null || parent.parent() == null ? "" : ", " + parent.traits().oid());
         return !partition.readable() || !partition.reachable() || Sql.isTrue(connection, "SELECT EXISTS (SELECT 1 FROM (SELECT age(xmin) FROM " + partition.name().quoted()

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What keeps the log of a table from matching its rows, as the catalog has it.
+ * Catalog properties that make a table's WAL records differ from its rows.
  *
- * @param uncoveredKey whether its replica identity is an index without all columns of the primary key, so that the log does not have the key of an old row
- * @param deferrable   whether its primary key may be violated within a transaction
- * @param generated    its generated columns outside the primary key, which the log does not have
- * @param inherited    whether other tables inherit from it, partitions aside
+ * @param uncoveredKey whether the replica identity is an index that lacks a primary key column, so that the WAL does
+ *     not contain the old row's key
+ * @param deferrable whether the primary key may be violated within a transaction
+ * @param generated the generated columns outside the primary key, which the WAL does not contain
+ * @param inherited whether other tables inherit from it, not counting partitions
  */
 record TableTraits(long oid, boolean uncoveredKey, boolean deferrable, List<String> generated, boolean inherited) {
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 
-/** What a capture cannot carry although it runs, for its status. Thread-safe. */
+/** The warnings in a running task's status, about changes that it cannot capture. Thread-safe. */
 public final class Warnings {
 
     private static final int LIMIT = 50;
@@ -16,10 +16,10 @@ public final class Warnings {
     /** Replaces the warnings about the current state of the server. */
     public synchronized void conditions(List<String> current) {
         conditions = current.size() <= LIMIT ? List.copyOf(current)
-                : Stream.concat(current.stream().limit(LIMIT), Stream.of("and " + (current.size() - LIMIT) + " more warnings; the connector's details have all")).toList();
+                : Stream.concat(current.stream().limit(LIMIT), Stream.of("and " + (current.size() - LIMIT) + " more warnings; the connector's details list all of them")).toList();
     }
 
-    /** Adds one about something that has happened. The latest ones stay until the task restarts. */
+    /** Adds a warning about an event. The most recent ones remain until the task restarts. */
     public synchronized void add(String warning) {
         if (events.add(warning) && events.size() > LIMIT) {
             events.removeFirst();
@@ -31,10 +31,10 @@ public final class Warnings {
     }
 
     public static String skippedTruncate(String table) {
-        return "a TRUNCATE of " + table + " was skipped, so its copies keep the old rows; set skipped.operations=none here, and truncate.enabled=true on JDBC sinks";
+        return "a TRUNCATE of " + table + " was skipped, so downstream copies keep the old rows; set skipped.operations=none on this connector, and truncate.enabled=true on JDBC sinks";
     }
 
     public static String rowsRemain(String what) {
-        return what + "; the server's log has no deletions for that, so the old rows remain in copies: delete them there";
+        return what + "; the server logs no deletes for this, so the old rows remain in downstream copies: delete them there";
     }
 }

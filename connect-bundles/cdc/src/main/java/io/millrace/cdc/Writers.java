@@ -31,7 +31,7 @@ final class Writers {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (writing != null && Sql.isTrue(connection, "SELECT EXISTS (SELECT 1 FROM pg_locks WHERE virtualtransaction = ANY (string_to_array(?, ',')))", writing)) {
             if (System.nanoTime() > end) {
-                throw new RetriableException("a transaction that has been writing to " + tables + " since before they were captured must end first");
+                throw new RetriableException("waiting for the end of a transaction that wrote to " + tables + " before they were captured");
             }
             LockSupport.parkNanos(PAUSE.toNanos());
         }

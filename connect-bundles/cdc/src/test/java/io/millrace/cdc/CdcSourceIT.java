@@ -77,7 +77,7 @@ class CdcSourceIT {
 
     @Test
     void whatCannotBeCapturedIsNamedWithTheMend() {
-        assertThat(Capture.of("absent", "public.absent").problems()).contains("there is no table public.absent");
+        assertThat(Capture.of("absent", "public.absent").problems()).contains("table public.absent does not exist");
         assertThat(new Capture("away", Map.of(CaptureConfig.URL, "postgresql://postgres@127.0.0.1:1/postgres")).problems())
                 .startsWith("database.url: cannot connect to 127.0.0.1:1/postgres as postgres: ").doesNotContain("database.hostname");
         assertThat(new Capture("away", Map.of(CaptureConfig.URL, "", "database.hostname", "127.0.0.1", "database.port", "1", "database.dbname", "shop", "database.user", "ann")).problems())

@@ -37,7 +37,7 @@ class DatabaseUrlTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"postgresql://host, host or database is missing", "mysql://host/db, it begins otherwise", "'postgresql://one:1,two:2/db', several hosts"})
+    @CsvSource({"postgresql://host, host or database is missing", "mysql://host/db, the scheme is wrong", "'postgresql://one:1,two:2/db', several hosts"})
     void whatIsNoAddressIsSaidToBeNone(String url, String why) {
         assertThatThrownBy(() -> DatabaseUrl.parse(url)).isInstanceOf(ConfigException.class).hasMessageContaining(why);
     }

@@ -114,7 +114,7 @@ class ReplicationSlotIT {
             capture.take("vanished.public.vanished", 1);
             capture.stop();
             Server.run("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name LIKE 'millrace_vanished%'");
-            assertThatThrownBy(capture::start).isInstanceOf(ConnectException.class).hasMessageContainingAll("is gone from the server", "/connectors/vanished/offsets");
+            assertThatThrownBy(capture::start).isInstanceOf(ConnectException.class).hasMessageContainingAll("no longer exists", "/connectors/vanished/offsets");
         }
     }
 

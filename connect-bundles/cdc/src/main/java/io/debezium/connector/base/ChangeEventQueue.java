@@ -17,14 +17,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Events between the threads that read a database and the one that polls. It stands in for Debezium's class of this name, for a bundle's own classes come before
- * those of the jars in it. That one keeps every event back until there are enough of them or its interval is over. Here an event that comes alone is handed over at
- * once; only those that follow each other closely wait for company, for a millisecond, so that a busy database does not wake a thread for each of them.
+ * The queue between the threads that read a database and the thread that polls. Replaces Debezium's class of this name:
+ * a bundle's own classes take precedence over those of its embedded jars.
+ *
+ * <p>The original holds events back until a batch is full or the poll interval has passed. This one delivers a single
+ * event immediately. Events in quick succession linger for one millisecond, so that a busy database does not wake the
+ * polling thread for each of them.
  */
 public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQueueMetrics {
 
     private static final long COMPANY_NANOS = 1_000_000;
-    /** A poll that finds nothing returns no sooner: its caller would only ask again. */
+    /** Minimum duration of an empty poll. The caller would only poll again. */
     private static final Duration SHORTEST_POLL = Duration.ofMillis(50);
     private static final int NOBODY_WAITS = Integer.MAX_VALUE;
 
@@ -43,7 +46,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     private final QueueProvider<T> events;
     private final Queue<Long> sizes = new ArrayDeque<>();
     private long bytes;
-    /** With how many events the one that polls wants to be woken. */
+    /** The number of events at which the polling thread must be woken. */
     private int awaited = NOBODY_WAITS;
     private int blocked;
     private long takenNanos = System.nanoTime() - COMPANY_NANOS;
@@ -59,7 +62,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
         events = made.queueProvider;
     }
 
-    /** With the methods that Debezium's tasks call. */
+    /** The builder methods that Debezium's tasks call. */
     public static class Builder<T extends Sizeable> {
 
         private Duration pollInterval = Duration.ZERO;
@@ -114,7 +117,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
         }
     }
 
-    /** Waits while the queue is full. While events are held back, it is the one before that is put into the queue. */
+    /** Blocks while the queue is full. In buffering mode, buffers this event and enqueues the previous one. */
     public void enqueue(T event) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -125,7 +128,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
         }
     }
 
-    /** Puts the event that is held back into the queue, changed: only now it is known that it was the last one. */
+    /** Transforms and enqueues the buffered event, which is now known to be the last one. */
     public void flushBuffer(Function<T, T> change) throws InterruptedException {
         T last = heldBack.getAndSet(null);
         if (last != null) {
@@ -146,7 +149,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     }
 
     private void put(T event) throws InterruptedException {
-        // It may walk through the whole event.
+        // objectSize() may traverse the whole event, so call it outside the lock.
         long size = capacityInBytes > 0 ? event.objectSize() : 0;
         lock.lock();
         try {
@@ -181,9 +184,9 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     }
 
     /**
-     * For one thread.
+     * Returns the next batch. Only one thread may poll.
      *
-     * @return empty if nothing came in time
+     * @return an empty list if no event arrived within the poll interval
      */
     public List<T> poll() throws InterruptedException {
         LoggingContext.PreviousContext previous = loggingContext.get();
@@ -200,7 +203,7 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
         }
     }
 
-    /** @throws RuntimeException what ended the reading of the database, if it has ended */
+    /** @throws RuntimeException the producer's failure, if there was one */
     private void await(int count, long nanos) throws InterruptedException {
         long left = nanos;
         while (failure == null && events.size() < count && !isFull() && left > 0) {
@@ -222,14 +225,14 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
                 bytes -= sizes.remove();
             }
         }
-        // Whoever waits for room is woken for more than a few events.
+        // Wake blocked producers only when there is room for many events.
         if (blocked > 0 && events.size() <= capacity / 2) {
             taken.signalAll();
         }
         return polled;
     }
 
-    /** The reading of the database has ended with it, and every poll does from now on. */
+    /** Records the producer's failure. Every later poll throws it. */
     public void producerException(RuntimeException reason) {
         lock.lock();
         try {

@@ -24,8 +24,8 @@ import io.millrace.cdc.chunk.SignalledSnapshot;
 import java.util.Optional;
 
 /**
- * Makes the readers of a task. It stands in for Debezium's class of this name, for a bundle's own classes come before those of the jars in it: there is no other way
- * to give incremental snapshots a {@link ChunkSchema}.
+ * Creates a task's change event sources. Replaces Debezium's class of this name (a bundle's own classes take precedence
+ * over those of its embedded jars), because there is no other way to give incremental snapshots a {@link ChunkSchema}.
  */
 public record PostgresChangeEventSourceFactory(PostgresConnectorConfig config, SnapshotterService snapshots,
         MainConnectionProvidingConnectionFactory<PostgresConnection> connections, ErrorHandler errors, PostgresEventDispatcher<TableId> dispatcher, Clock clock,

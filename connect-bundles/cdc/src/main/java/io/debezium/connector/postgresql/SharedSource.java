@@ -10,19 +10,25 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * Makes what records say of where they come from. Debezium wants it twice for each change, the second time for a single number of it, and for each row that it reads,
- * though it is the same for nearly all of a table. Here the latest one serves as long as nothing in it is another. Debezium makes it by its name in
- * {@code sourceinfo.struct.maker}; it stands in this package because nobody else is told what is in it.
+ * Creates the {@code source} struct of records, and reuses the last one while its contents are unchanged. Debezium asks
+ * for the struct twice per change (the second time for a single number), and once per snapshot row although it is the
+ * same for nearly all rows of a table.
+ *
+ * <p>Debezium instantiates this class from {@code sourceinfo.struct.maker}. It is in this package because it needs
+ * package-private accessors of {@link SourceInfo}.
  */
 public final class SharedSource extends PostgresSourceInfoStructMaker {
 
-    /** The one that all of them have: those that are equal but not the same are compared field by field, and that for every record. Guarded by the class. */
+    /**
+     * The schema shared by all instances. Schemas that are equal but not identical would be compared field by field for
+     * every record. Guarded by the class.
+     */
     private static Schema common;
 
     /**
-     * Compared by identity for the most part: whatever changes is set anew.
+     * The last struct and its inputs. Most are compared by identity: Debezium assigns a new object on every change.
      *
-     * @param plain whether it is of a change, and has nothing of other servers or old transactions
+     * @param plain whether it describes a streamed change without a replication origin or xmin
      */
     private record Made(SourceInfo of, Lsn lsn, Instant at, Long transaction, String schema, String table, SnapshotRecord snapshot, boolean plain, Struct struct) {
 
@@ -31,7 +37,7 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
                     && table == source.tableName() && snapshot == source.snapshot() && at != null;
         }
 
-        /** The server tells of a transaction's time once. */
+        /** The server sends a transaction's timestamp once, so its changes share one object. */
         boolean isOfTransaction(SourceInfo source) {
             return of == source && lsn != null && source.lsn() != null && at == source.timestamp() && at != null && transaction != null && transaction.equals(source.txId())
                     && schema.equals(source.schemaName()) && table.equals(source.tableName()) && snapshot == source.snapshot() && isPlain(source) && plain;
@@ -74,10 +80,10 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
         return made.struct;
     }
 
-    /** Another change of the same transaction stands elsewhere in the server's log, and all else is the same. */
+    /** Returns the struct for another change of the same transaction, which differs only in its LSN. */
     private static Struct next(Struct before, Lsn lsn) {
         String sequence = before.getString(SourceInfo.SEQUENCE_KEY);
-        // The first part is where the transaction before ended.
+        // The first element is the commit LSN of the previous transaction.
         return SureStruct.copyOf(before).set(SourceInfo.LSN_KEY, lsn.asLong()).set(SourceInfo.SEQUENCE_KEY,
                 sequence.substring(0, sequence.indexOf(',') + 1) + '"' + lsn.asLong() + "\"]");
     }

@@ -1,2 +1,2 @@
-/** What needs to see into Debezium's classes of this package. */
+/** Classes that replace Debezium classes of this package or need their package-private members. */
 package io.debezium.connector.postgresql;

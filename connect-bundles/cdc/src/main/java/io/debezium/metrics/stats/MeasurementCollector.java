@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Hands each measured value to what makes statistics of its kind. It stands in for Debezium's class of this name, for a bundle's own classes come before those of
- * the jars in it. That one has a queue and a thread for it, and writes a warning into the log for every value that finds the queue full.
+ * Passes each measurement directly to the statistic for its type. Replaces Debezium's class of this name: a bundle's own
+ * classes take precedence over those of its embedded jars. The original uses a queue and a thread, and logs a warning
+ * for every value that arrives while the queue is full.
  */
 public final class MeasurementCollector<T extends MeasurementEvent> implements Consumer<T> {
 
@@ -31,6 +32,6 @@ public final class MeasurementCollector<T extends MeasurementEvent> implements C
     /** Called by Debezium; there is no thread to stop. */
     public void stop() {}
 
-    /** Called by Debezium; nothing waits here. */
+    /** Called by Debezium; there is no queue to clear. */
     public void reset() {}
 }

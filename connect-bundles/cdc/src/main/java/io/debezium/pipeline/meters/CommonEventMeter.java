@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * Counts a capture's events for JMX. It stands in for Debezium's class of this name, for a bundle's own classes come before those of the jars in it. That one makes
- * a text of every event, a sixth of a capture's time, for an attribute that hardly anybody reads; here the text is made when somebody does.
+ * Counts a CDC connector's events for JMX. Replaces Debezium's class of this name: a bundle's own classes take
+ * precedence over those of its embedded jars. The original formats every event as a string for a rarely read attribute,
+ * which takes a sixth of the connector's time. This one formats the last event on demand.
  */
 public final class CommonEventMeter implements CommonEventMetricsMXBean {
 
@@ -26,7 +27,7 @@ public final class CommonEventMeter implements CommonEventMetricsMXBean {
     private final LongAdder filtered = new LongAdder();
     private final LongAdder erroneous = new LongAdder();
     private volatile Event last;
-    /** -1 if there was none. */
+    /** The time of the last event; -1 if there was none. */
     private volatile long lastMillis = -1;
 
     public CommonEventMeter(Clock clock, EventMetadataProvider provider) {
@@ -37,7 +38,7 @@ public final class CommonEventMeter implements CommonEventMetricsMXBean {
         }
     }
 
-    /** @param kind null if it is not known */
+    /** @param operation null if unknown */
     private void count(Operation kind) {
         all.increment();
         if (kind != null) {

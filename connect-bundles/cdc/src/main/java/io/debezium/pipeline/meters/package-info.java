@@ -1,2 +1,2 @@
-/** What stands in for classes of Debezium of the same names. */
+/** Replacements for Debezium classes of the same name. */
 package io.debezium.pipeline.meters;

@@ -10,22 +10,22 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * What {@code mariadb://user:password@host:port/database?settings} says.
+ * A parsed {@code mariadb://user:password@host:port/database?settings} URL.
  *
- * @param database empty if it names none
- * @param options  in Debezium's names
+ * @param database empty if the URL has none
+ * @param options the URL's parts as Debezium settings
  */
 record BinlogAddress(Kind kind, String database, Map<String, String> options) {
 
     private static final Pattern FORM = Pattern.compile("(?:jdbc:)?(?<scheme>mariadb|mysql)://(?:(?<user>[^:@/?#]*)(?::(?<password>[^@/?#]*))?@)?"
             + "(?<host>\\[[^\\]]+]|[^:/?#@,\\[\\]]+)(?::(?<port>\\d{1,5}))?(?:/(?<database>[^/?#@]*))?(?:\\?(?<settings>[^#]*))?");
 
-    /** @throws ConfigException saying what to write; the address itself is not repeated, for it holds the password */
+    /** @throws ConfigException with the expected format; the message omits the URL because it contains the password */
     static BinlogAddress parse(String url) {
         Matcher parts = FORM.matcher(url.strip());
         if (!parts.matches()) {
-            throw malformed(url.contains("@") ? "in a user's name and password write %40 for @, %2F for /, %3F for ?, %23 for #, %25 for %"
-                    : "it begins otherwise, or has no host");
+            throw malformed(url.contains("@") ? "in the user name and password, write %40 for @, %2F for /, %3F for ?, %23 for #, %25 for %"
+                    : "the scheme is wrong or the host is missing");
         }
         Map<String, String> options = new HashMap<>();
         options.put("database.hostname", parts.group("host"));
@@ -44,7 +44,7 @@ record BinlogAddress(Kind kind, String database, Map<String, String> options) {
         return new BinlogAddress(Kind.ofScheme(parts.group("scheme")), parts.group("database") == null ? "" : decoded(parts.group("database")), options);
     }
 
-    /** The log is read on a connection that is not the driver's: what makes connections safe must hold for it, too. */
+    /** The binlog connection does not use the JDBC driver, so TLS settings for the driver alone are rejected. */
     private static void addSetting(String setting, Map<String, String> options) {
         int equals = setting.indexOf('=');
         String name = decoded(equals < 0 ? setting : setting.substring(0, equals));
@@ -53,8 +53,8 @@ record BinlogAddress(Kind kind, String database, Map<String, String> options) {
         if (plain.equals("sslmode")) {
             options.put("database.ssl.mode", value.toLowerCase(Locale.ROOT));
         } else if (plain.matches(".*(ssl|tls|cert|keystore|truststore).*")) {
-            throw new ConfigException(BinlogConfig.URL + " has the setting " + name + ", which would not hold for the connection that reads the log; "
-                    + "leave it out and set database.ssl.truststore, database.ssl.keystore and their passwords");
+            throw new ConfigException(BinlogConfig.URL + " has the setting " + name + ", which would not apply to the binlog connection; "
+                    + "remove it and set database.ssl.truststore, database.ssl.keystore and their passwords");
         } else {
             options.put("driver." + name, value);
         }
@@ -64,12 +64,12 @@ record BinlogAddress(Kind kind, String database, Map<String, String> options) {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw malformed("a % in it begins no code of two digits; write %25 for the sign itself");
+            throw malformed("a % is not followed by two hex digits; write %25 for a literal %");
         }
     }
 
     private static ConfigException malformed(String why) {
-        return new ConfigException(BinlogConfig.URL + " is not an address of a MariaDB or MySQL server (" + why + "); write mariadb://user:password@host:port/database"
+        return new ConfigException(BinlogConfig.URL + " is not a valid MariaDB or MySQL URL (" + why + "); write mariadb://user:password@host:port/database"
                 + " or mysql://user:password@host:port/database");
     }
 }

@@ -17,11 +17,11 @@ import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Turns a short configuration into Debezium's; every option of Debezium's may be given too and wins.
+ * Translates the connector's settings into Debezium's. Any Debezium setting may also be given, and takes precedence.
  *
- * @param tables          as the user wrote them, with the address's database before those that have none
- * @param debezium        Debezium's options
- * @param hidesHeartbeats whether nobody has asked for a topic of them
+ * @param tables the configured tables; unqualified names get the URL's database
+ * @param debezium Debezium's settings
+ * @param hidesHeartbeats whether heartbeats go to no topic, because the user configured none
  */
 record BinlogConfig(BinlogAddress address, String connector, List<String> tables, Map<String, String> debezium, boolean hidesHeartbeats) {
 
@@ -34,20 +34,20 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
             .define(TABLES, Type.STRING, null, Importance.HIGH, "Tables to capture, comma-separated, as database.table; empty captures all")
             .define(TableTopics.ESCAPE, Type.BOOLEAN, false, Importance.MEDIUM, TableTopics.ESCAPE_DOC)
             .define(CHANGES, Type.STRING, "", Importance.LOW,
-                    "Not to be set. A validation has here what the capture does to the server, and what that means, a sentence a line");
+                    "Read-only. Validation returns the connector's effects on the server here, one per line");
 
     private static final String HISTORY = "schema.history.internal.kafka.";
     private static final String SIGNALS = "signal.enabled.channels";
     private static final String SIGNAL_TABLE = "signal.data.collection";
     private static final String SSL_MODE = "database.ssl.mode";
     private static final String HOOKS = BinlogConfig.class.getPackageName() + ".hook.";
-    /** Without the operators of regular expressions. */
+    /** Matches a table name that contains no regular expression operators. */
     private static final Pattern NAME = Pattern.compile("[^.\\\\^*+?()\\[\\]{}|]+(\\.[^.\\\\^*+?()\\[\\]{}|]+)?");
-    /** Above those that people give their servers. */
+    /** Higher than the server ids that operators usually assign. */
     private static final long FIRST_SERVER_ID = 1L << 30;
     private static final long SERVER_IDS = 1L << 30;
 
-    /** @throws ConfigException naming the option that cannot be read */
+    /** @throws ConfigException naming the invalid setting */
     static BinlogConfig of(Map<String, String> given) {
         String url = given.get(URL);
         if (url == null || url.isBlank()) {
@@ -66,7 +66,7 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
             debezium.put("database.include.list", Pattern.quote(address.database()));
         }
         if (tables.isEmpty() && !given.containsKey("table.include.list")) {
-            // A sink's offsets are nobody's data.
+            // The JDBC sink's offset table is not user data.
             debezium.put("table.exclude.list", ".*\\.millrace_offsets");
         }
         given.forEach((key, value) -> {
@@ -98,27 +98,28 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
     private static Map<String, String> defaults(BinlogAddress address, String connector, boolean signalTable) {
         Map<String, String> defaults = new HashMap<>();
         defaults.put("database.server.id", Long.toString(serverId(Cluster.id(), connector)));
-        // Whoever wants them gets them by include.schema.changes=true: they are for no table's readers.
+        // Consumers of table topics do not need schema change events; include.schema.changes=true enables them.
         defaults.put("include.schema.changes", "false");
         defaults.put("poll.interval.ms", "10");
-        // It would move the years 1 to 99 into this century and the last.
+        // The adjuster would map the years 1 to 99 to the 20th and 21st centuries.
         defaults.put("enable.time.adjuster", "false");
-        // While nothing is captured the position has to follow the log, whose oldest files the server throws away.
+        // The offset must advance while the captured tables are idle, because the server purges old binlog files.
         defaults.put("heartbeat.interval.ms", "10000");
         defaults.put("extended.headers.enabled", "false");
-        // Closing the reading of a large table takes until the driver's patience is over; it is cut off then, and Debezium waits twice before.
+        // Closing the scan of a large table blocks until the driver times out. Debezium waits for this timeout twice
+        // before it aborts the scan.
         defaults.put("executor.shutdown.timeout.ms", "1000");
         defaults.put("signal.poll.interval.ms", "500");
         defaults.put("incremental.snapshot.chunk.size", "8192");
         if (address.kind() == Kind.MARIADB) {
-            // Otherwise the driver reads a TIMESTAMP of the session's time zone as one of the JVM's.
+            // Otherwise the driver interprets a TIMESTAMP in the JVM's time zone instead of the session's.
             defaults.put("driver.timezone", "UTC");
             defaults.put("driver.preserveInstants", "true");
         }
         if (signalTable) {
             defaults.put(SIGNALS, "source");
         } else if (address.kind() == Kind.MARIADB) {
-            // Rows can then be read beside the changes without a table that the connector has to write to.
+            // Allows incremental snapshots without a writable signal table.
             defaults.put("read.only", "true");
         }
         if (!Cluster.bootstrapServers().isEmpty()) {
@@ -128,29 +129,29 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
         return defaults;
     }
 
-    /** Whether it is one and no regular expression for several. */
+    /** Whether the entry is a literal table name rather than a regular expression. */
     static boolean isName(String table) {
         return NAME.matcher(table).matches();
     }
 
-    /** Every reader of a log needs one that no other reader and no server of the same replication has. */
+    /** Returns a server id, which must be unique among all binlog clients and servers of a replication topology. */
     static long serverId(String cluster, String connector) {
         CRC32 sum = new CRC32();
         sum.update((cluster + "\n" + connector).getBytes(StandardCharsets.UTF_8));
         return FIRST_SERVER_ID + sum.getValue() % SERVER_IDS;
     }
 
-    /** Where Debezium keeps what tables looked like at each place of the log. */
+    /** Returns the topic in which Debezium stores the table definitions for each binlog position. */
     static String historyTopic(String connector) {
         return "schema-history." + connector.replaceAll("[^A-Za-z0-9._-]", "_") + "." + Long.toHexString(serverId("", connector));
     }
 
-    /** Whether the topic was named here, so that it is nobody else's. */
+    /** Whether the history topic has the generated name, so that it belongs to this connector alone. */
     boolean ownsHistory() {
         return historyTopic(connector).equals(debezium.get(HISTORY + "topic"));
     }
 
-    /** Where the server is, without secrets. */
+    /** Returns the server's host and port, without credentials. */
     String server() {
         return debezium.get("database.hostname") + ":" + debezium.get("database.port");
     }

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** A place in a server's log, as it is stored with a capture's records. Null offsets are of a capture that has not begun. */
+/** A binlog position, stored as the source offset of records. The offset is null for a new connector. */
 record BinlogPosition(Map<String, Object> offset) {
 
     static final BinlogPosition NONE = new BinlogPosition(null);
 
     private static final String SNAPSHOT = "snapshot";
-    /** As Debezium calls the first reading of rows; versions before 3.0 wrote {@code true}. */
+    /** Debezium's markers for the initial snapshot; versions before 3.0 wrote {@code true}. */
     private static final Set<String> FIRST = Set.of("INITIAL", "true");
 
     static BinlogPosition of(SourceRecord record) {
@@ -20,8 +20,8 @@ record BinlogPosition(Map<String, Object> offset) {
     }
 
     /**
-     * Definitions of tables may be records, too, and come before the first rows. As long as they do, the history of definitions is not whole, from which the reading of
-     * changes goes on: so nothing has begun yet.
+     * Removes the offsets from the schema change records that precede the snapshot rows. The schema history is still
+     * incomplete at that point and streaming cannot resume from it, so a restart must start from scratch.
      */
     static List<SourceRecord> withoutThoseOfDefinitions(List<SourceRecord> records) {
         return records.stream().noneMatch(BinlogPosition::definesFirst) ? records : records.stream().map(record -> !definesFirst(record) ? record
@@ -37,19 +37,19 @@ record BinlogPosition(Map<String, Object> offset) {
         return offset == null;
     }
 
-    /** Whether rows were being read for the first time: the place is the one where that began. */
+    /** Whether the initial snapshot was in progress. The position is then the one at which the snapshot started. */
     boolean isInterrupted() {
         return offset != null && FIRST.contains(String.valueOf(offset.get(SNAPSHOT)));
     }
 
-    /** The same place, from which changes are read as soon as all rows are there. */
+    /** Returns the same position without the snapshot marker, for streaming after the snapshot. */
     BinlogPosition afterSnapshot() {
         Map<String, Object> after = new HashMap<>(offset);
         after.remove(SNAPSHOT);
         return new BinlogPosition(after);
     }
 
-    /** The log's file. */
+    /** Returns the name of the binlog file. */
     String file() {
         return String.valueOf(offset.get("file"));
     }

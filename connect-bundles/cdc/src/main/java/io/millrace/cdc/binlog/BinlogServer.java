@@ -21,14 +21,14 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
 /**
- * What a server has that matters to whoever reads its log. Asks, and changes nothing.
+ * The server's settings, privileges and tables that matter for reading its binlog. Read-only.
  *
- * @param variables the server's, by their names
- * @param grants    what the user may do, as the server prints it
- * @param account   as the server knows the user
- * @param tables    those that the user may see, as {@code database.table}
- * @param captured  those of them that the connector selects
- * @param gaps      what the log will not tell about these, in sentences
+ * @param variables the server's global variables by name
+ * @param grants the output of {@code SHOW GRANTS}
+ * @param account the user's account as the server resolves it
+ * @param tables the tables that the user can see, as {@code database.table}
+ * @param captured the tables that the connector selects
+ * @param gaps warnings about changes to the captured tables that the binlog does not contain
  */
 record BinlogServer(Kind kind, Map<String, String> variables, List<String> grants, String account, List<String> tables, List<Name> captured, List<String> gaps) {
 
@@ -37,14 +37,14 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
     private static final String TABLES = "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')"
             + " AND table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys') ORDER BY 1, 2";
 
-    /** The drivers' properties for Debezium's settings. */
+    /** Maps Debezium's settings to the drivers' properties. */
     private static final Map<String, List<String>> STORES = Map.of(
             "database.ssl.truststore", List.of("trustCertificateKeyStoreUrl"),
             "database.ssl.truststore.password", List.of("trustCertificateKeyStorePassword", "trustStorePassword"),
             "database.ssl.keystore", List.of("clientCertificateKeyStoreUrl"),
             "database.ssl.keystore.password", List.of("clientCertificateKeyStorePassword"));
 
-    /** @throws RetriableException if it cannot be asked */
+    /** @throws RetriableException if the server cannot be queried */
     static BinlogServer ask(DebeziumPlugin plugin, BinlogConfig config) {
         return ask(plugin, config, connection -> {
             Map<String, String> variables = new HashMap<>();
@@ -56,7 +56,7 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
         });
     }
 
-    /** The files of its log that it still has; only a user with all rights that a capture needs may ask. */
+    /** Returns the binlog files that the server still has. Requires the replication privileges. */
     static List<String> logs(DebeziumPlugin plugin, BinlogConfig config) {
         return ask(plugin, config, connection -> column(connection, "SHOW BINARY LOGS"));
     }
@@ -67,7 +67,7 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
 
     private static <T> T ask(DebeziumPlugin plugin, BinlogConfig config, Question<T> question) {
         Properties login = new Properties();
-        // As Debezium connects.
+        // Use the same properties as Debezium's own connections.
         config.debezium().forEach((key, value) -> {
             if (key.startsWith("driver.")) {
                 login.put(key.substring("driver.".length()), value);
@@ -109,26 +109,26 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
         return rows;
     }
 
-    /** @throws ConnectException naming what it lacks, and the mend */
+    /** @throws ConnectException naming the unmet requirement and its fix */
     void require(BinlogConfig config) {
         if (!"ON".equalsIgnoreCase(variables.get("log_bin"))) {
-            throw new ConnectException("the server writes no binary log, from which changes are read; add a line log_bin=ON below [mysqld] in its configuration and restart it");
+            throw new ConnectException("the server's binary log is disabled; add log_bin=ON under [mysqld] in its configuration and restart it");
         }
         if (!"ROW".equalsIgnoreCase(variables.getOrDefault("binlog_format", "ROW"))) {
-            throw new ConnectException("the server's log has statements and not rows (binlog_format=" + variables.get("binlog_format") + "); run SET GLOBAL binlog_format = 'ROW', add"
-                    + " binlog_format=ROW below [mysqld] in its configuration, and let applications connect again");
+            throw new ConnectException("the binlog contains statements instead of rows (binlog_format=" + variables.get("binlog_format") + "); run SET GLOBAL binlog_format = 'ROW', add"
+                    + " binlog_format=ROW under [mysqld] in the server's configuration, and reconnect the applications");
         }
         if (!"FULL".equalsIgnoreCase(variables.getOrDefault("binlog_row_image", "FULL"))) {
-            throw new ConnectException("the server's log has not all columns of a row (binlog_row_image=" + variables.get("binlog_row_image")
-                    + "); run SET GLOBAL binlog_row_image = 'FULL', add binlog_row_image=FULL below [mysqld] in its configuration, and let applications connect again");
+            throw new ConnectException("the binlog does not contain all columns of a row (binlog_row_image=" + variables.get("binlog_row_image")
+                    + "); run SET GLOBAL binlog_row_image = 'FULL', add binlog_row_image=FULL under [mysqld] in the server's configuration, and reconnect the applications");
         }
         if ("ON".equalsIgnoreCase(variables.get("log_bin_compress"))) {
-            throw new ConnectException("the server compresses large rows in its log (log_bin_compress=ON), and Debezium cannot read those; run SET GLOBAL log_bin_compress = OFF"
+            throw new ConnectException("the server compresses large rows in its binlog (log_bin_compress=ON), which Debezium cannot read; run SET GLOBAL log_bin_compress = OFF"
                     + " and remove the setting from its configuration");
         }
         if (!variables.getOrDefault("binlog_row_value_options", "").isEmpty()) {
             throw new ConnectException("the server logs only parts of changed JSON values (binlog_row_value_options=" + variables.get("binlog_row_value_options")
-                    + "), and Debezium cannot read those; run SET PERSIST binlog_row_value_options = '' and let applications connect again");
+                    + "), which Debezium cannot read; run SET PERSIST binlog_row_value_options = '' and reconnect the applications");
         }
         CaptureLink.requireOwnTopics(config.debezium(), captured);
         List<String> missing = missingRights(!"none".equalsIgnoreCase(config.debezium().get("snapshot.locking.mode")));
@@ -139,13 +139,13 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
         for (String table : config.tables()) {
             if (BinlogConfig.isName(table) && tables.stream().noneMatch(table::equalsIgnoreCase)) {
                 String last = table.substring(table.lastIndexOf('.') + 1);
-                throw new ConnectException("there is no table " + table + " that user " + account + " may read; create it, grant SELECT on it, or take it out of " + BinlogConfig.TABLES
-                        + tables.stream().filter(there -> there.toLowerCase(Locale.ROOT).endsWith("." + last.toLowerCase(Locale.ROOT))).findFirst().map(there -> "; there is " + there).orElse(""));
+                throw new ConnectException("table " + table + " does not exist or user " + account + " cannot read it; create it, grant SELECT on it, or remove it from " + BinlogConfig.TABLES
+                        + tables.stream().filter(there -> there.toLowerCase(Locale.ROOT).endsWith("." + last.toLowerCase(Locale.ROOT))).findFirst().map(there -> "; did you mean " + there + "?").orElse(""));
             }
         }
     }
 
-    /** What the capture will not carry although it can run. */
+    /** Returns warnings about changes that the connector will miss although it can run. */
     List<String> warnings(BinlogConfig config) {
         return Stream.concat(config.tables().stream().filter(item -> !BinlogConfig.isName(item) && tables.stream().noneMatch(table -> CapturedTables.matches(item, table)))
                 .map(item -> "the regular expression " + item + " in " + BinlogConfig.TABLES + " matched no table when the task started; it must match database.table"), gaps.stream()).toList();
@@ -154,7 +154,7 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
     /** @param locks whether the snapshot takes a lock */
     private List<String> missingRights(boolean locks) {
         List<String> missing = new ArrayList<>();
-        // What comes with a role is not shown.
+        // SHOW GRANTS does not list the privileges of roles, so the check is skipped for a user with a role.
         if (grants.stream().allMatch(grant -> grant.contains(" ON ")) && !may("ALL PRIVILEGES")) {
             if (!may("REPLICATION SLAVE")) {
                 missing.add("REPLICATION SLAVE");
@@ -173,18 +173,18 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
         return grants.stream().anyMatch(grant -> grant.contains(" ON *.* ") && grant.substring(0, grant.indexOf(" ON ")).matches("GRANT (.*, )?" + right + "(,.*)?"));
     }
 
-    /** What a capture does to it, and what that means, in sentences. */
+    /** Describes the connector's effects on the server, one sentence each. */
     List<String> changes(BinlogConfig config) {
         List<String> told = new ArrayList<>();
-        told.add("nothing is made on the server: the connector reads its binary log as a replica does, with the server id " + config.debezium().get("database.server.id")
-                + ", which no other reader may have");
+        told.add("nothing is created on the server: the connector reads the binlog like a replica, with server id " + config.debezium().get("database.server.id")
+                + ", which must be unique among the server's replicas");
         if (!"none".equals(config.debezium().get("snapshot.locking.mode"))) {
-            told.add("the rows that are there are read once; at the beginning all writers wait while the definitions of the tables are read (FLUSH TABLES WITH READ LOCK), which "
-                    + "snapshot.locking.mode=none avoids if no table is altered meanwhile");
+            told.add("the initial snapshot blocks all writers while it reads the table definitions (FLUSH TABLES WITH READ LOCK); "
+                    + "snapshot.locking.mode=none avoids the lock, and is safe if no table is altered during the snapshot");
         }
         Duration kept = kept();
-        told.add(kept.isZero() ? "the server keeps its log until somebody purges it; a connector whose place in it is gone has to begin anew with a snapshot"
-                : "the server keeps its log for " + shown(kept) + " (binlog_expire_logs_seconds); a connector that is stopped for longer has to begin anew with a snapshot");
+        told.add(kept.isZero() ? "the server retains its binlog until it is purged; a connector whose position has been purged needs a new snapshot"
+                : "the server retains its binlog for " + shown(kept) + " (binlog_expire_logs_seconds); a connector that is stopped for longer needs a new snapshot");
         return told;
     }
 
@@ -197,7 +197,7 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
         return time.toDays() > 1 ? time.toDays() + " days" : time.toHours() > 1 ? time.toHours() + " hours" : time.toSeconds() + " seconds";
     }
 
-    /** For those who look at the connector. */
+    /** Returns the variables for the connector's details. */
     Map<String, String> shownVariables() {
         return new TreeMap<>(variables);
     }

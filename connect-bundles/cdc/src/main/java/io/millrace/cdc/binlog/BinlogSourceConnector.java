@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Captures the changes of a MariaDB or MySQL server by Debezium's connector for it, which is a plugin of its own. {@code database.url}, {@code tables} and
- * {@code topic.prefix} are enough.
+ * Captures the changes of a MariaDB or MySQL server with Debezium's connector, which is a separate plugin. Only
+ * {@code database.url}, {@code tables} and {@code topic.prefix} are needed.
  */
 public final class BinlogSourceConnector extends SourceConnector {
 
@@ -53,7 +53,10 @@ public final class BinlogSourceConnector extends SourceConnector {
         return BinlogSourceTask.class;
     }
 
-    /** A log has one reader. The task translates the settings: the node's address, which they hold, is another one after each start. */
+    /**
+     * Returns one task, because a binlog is read sequentially. The task translates the settings itself: the result
+     * contains the node's address, which changes with each start.
+     */
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
         return List.of(given);
@@ -61,7 +64,7 @@ public final class BinlogSourceConnector extends SourceConnector {
 
     @Override
     public void stop() {
-        // There is nothing but the task.
+        // Only the task holds resources.
     }
 
     @Override
@@ -95,9 +98,9 @@ public final class BinlogSourceConnector extends SourceConnector {
     }
 
     /**
-     * Takes the connector's schema history away; Millrace calls it once the connector is deleted for good.
+     * Deletes the connector's schema history topic. The runtime calls this after the connector is deleted.
      *
-     * @return that the stored position is of no use any more
+     * @return true, because the stored offset is no longer usable
      */
     public boolean connectorDeleted(Map<String, String> properties) {
         BinlogConfig config = BinlogConfig.of(properties);
@@ -106,7 +109,7 @@ public final class BinlogSourceConnector extends SourceConnector {
             try (Admin admin = Admin.create(new HashMap<String, Object>(Cluster.clientSettings(config.connector())))) {
                 admin.deleteTopics(List.of(topic)).all().get(ANSWER_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                LOG.warn("connector {} is deleted, but topic {} with its schema history stays: {}", config.connector(), topic, e.toString());
+                LOG.warn("connector {} was deleted, but its schema history topic {} could not be deleted: {}", config.connector(), topic, e.toString());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -114,7 +117,7 @@ public final class BinlogSourceConnector extends SourceConnector {
         return true;
     }
 
-    /** What the connector captures, and from where. */
+    /** Describes the captured tables and the server. */
     public Map<String, Object> connectorDetails(Map<String, String> properties) {
         BinlogConfig config = BinlogConfig.of(properties);
         Map<String, Object> details = new LinkedHashMap<>();
@@ -134,7 +137,7 @@ public final class BinlogSourceConnector extends SourceConnector {
     }
 
     /**
-     * Has a running task do something, by one of Debezium's signals.
+     * Sends a Debezium signal to the running task.
      *
      * @param signal {@code {"type": "execute-snapshot", "data": {"data-collections": ["shop.orders"]}}}
      * @return the signal's id
@@ -143,7 +146,7 @@ public final class BinlogSourceConnector extends SourceConnector {
         BinlogConfig config = BinlogConfig.of(properties);
         String type = String.valueOf(signal.getOrDefault("type", "execute-snapshot"));
         if (!SIGNALS.contains(type)) {
-            throw new ConfigException("there is no signal of type " + type + "; use one of " + String.join(", ", SIGNALS.stream().sorted().toList()));
+            throw new ConfigException("unknown signal type " + type + "; use one of " + String.join(", ", SIGNALS.stream().sorted().toList()));
         }
         if (!(signal.getOrDefault("data", Map.of()) instanceof Map<?, ?> plain)) {
             throw new ConfigException("data must be an object, such as {\"data-collections\": [\"shop.orders\"]}");
@@ -158,7 +161,7 @@ public final class BinlogSourceConnector extends SourceConnector {
         try {
             return Map.of("id", task.signal(type, JSON.writeValueAsString(data)), "type", type);
         } catch (JsonProcessingException e) {
-            throw new ConfigException("data is not what JSON can have: " + e.getMessage());
+            throw new ConfigException("data cannot be serialized as JSON: " + e.getMessage());
         }
     }
 

@@ -24,11 +24,14 @@ import org.apache.kafka.connect.source.SourceTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Debezium's task for the kind of server, after a look at what the server lacks. Where its first reading of the rows was interrupted, they come again before it. */
+/**
+ * Checks the server's prerequisites and runs Debezium's MariaDB or MySQL task. An interrupted initial snapshot is
+ * repeated before streaming starts.
+ */
 public final class BinlogSourceTask extends SourceTask {
 
     private static final Logger LOG = LoggerFactory.getLogger(BinlogSourceTask.class);
-    /** By the connectors' names. */
+    /** Keyed by connector name. */
     private static final Map<String, BinlogSourceTask> RUNNING = new ConcurrentHashMap<>();
 
     private final RowRecords records = new RowRecords();
@@ -38,13 +41,13 @@ public final class BinlogSourceTask extends SourceTask {
     private CaptureLink link;
     private Stall stall;
     private Function<Predicate<ClassLoader>, ClassLoader> plugins = _ -> null;
-    /** Of the last record that was polled. */
+    /** The position of the last polled record. */
     private BinlogPosition latest = BinlogPosition.NONE;
-    /** Where changes are read from as long as no later place is stored; none if the rows that are there come first. */
+    /** The position to stream from until a later one is stored; none if an initial snapshot comes first. */
     private BinlogPosition from = BinlogPosition.NONE;
-    /** To be done before anything more is polled, and again if it fails because the server is away. */
+    /** An action to run before the next poll. It is retried if it fails because the server is unreachable. */
     private Runnable pending;
-    // Set by the thread that starts and polls, read by those that stop and ask.
+    // Written by the thread that starts and polls; read by the threads that stop and signal.
     private volatile DebeziumPlugin plugin;
     private volatile SourceTask debezium;
     private volatile RowsAgain rows;
@@ -64,14 +67,14 @@ public final class BinlogSourceTask extends SourceTask {
         RUNNING.put(config.connector(), this);
     }
 
-    /** @param rowsFirst whether they are to come although their first reading was not interrupted */
+    /** @param forceSnapshot whether to repeat the snapshot although it was not interrupted */
     private void begin(BinlogPosition position, boolean rowsFirst) {
         plugin = DebeziumPlugin.of(config.address().kind(), plugins);
         BinlogServer server = BinlogServer.ask(plugin, config);
         server.require(config);
         link.warnings().conditions(server.warnings(config));
         if ("ON".equals(server.variables().get("gtid_mode")) && !config.debezium().containsKey("signal.data.collection")) {
-            // With GTIDs, MySQL needs no signal table to send rows again.
+            // With GTIDs, MySQL needs no signal table for incremental snapshots.
             config.debezium().putIfAbsent("read.only", "true");
         }
         SnapshotMode mode = SnapshotMode.of(config.debezium());
@@ -79,10 +82,10 @@ public final class BinlogSourceTask extends SourceTask {
         if (position.none()) {
             server.changes(config).forEach(change -> LOG.info("connector {} at {}: {}", config.connector(), config.server(), change));
         } else if (position.isInterrupted() && (mode.rows() || mode.own()) || rowsFirst) {
-            String obstacle = !mode.changes() ? "its snapshot.mode has no changes read"
-                    : BinlogServer.logs(plugin, config).contains(position.file()) ? "" : "the server has thrown its log of that time (" + position.file() + ") away";
+            String obstacle = !mode.changes() ? "its snapshot.mode does not stream changes"
+                    : BinlogServer.logs(plugin, config).contains(position.file()) ? "" : "the server has purged binlog file " + position.file();
             if (obstacle.isEmpty()) {
-                LOG.info("connector {}: all rows come again first, and then what has changed since {}", config.connector(), position.offset());
+                LOG.info("connector {}: repeating the snapshot, then streaming changes from {}", config.connector(), position.offset());
                 from = position.afterSnapshot();
                 try (var _ = PluginScope.of(plugin.loader())) {
                     rows = new RowsAgain(link.newDebeziumTask(plugin), position);
@@ -91,7 +94,7 @@ public final class BinlogSourceTask extends SourceTask {
                 }
                 return;
             }
-            LOG.warn(SnapshotMode.anew(config.connector(), (position.isInterrupted() ? "the first reading of its rows was interrupted, and " : "") + obstacle));
+            LOG.warn(SnapshotMode.anew(config.connector(), (position.isInterrupted() ? "its initial snapshot was interrupted, and " : "") + obstacle));
             from = BinlogPosition.NONE;
         }
         readChanges();
@@ -102,7 +105,7 @@ public final class BinlogSourceTask extends SourceTask {
         begun = false;
         try (var _ = PluginScope.of(plugin.loader())) {
             SourceTask task = link.newDebeziumTask(plugin);
-            // Debezium reads its position again after an interruption.
+            // Debezium reads its offset again when it restarts after a retriable error.
             task.initialize(Beginning.from(context, stored -> begun && stored != null && !new BinlogPosition(stored).isInterrupted() ? stored : begins.offset()));
             debezium = task;
             task.start(begins.none() ? config.debezium() : SnapshotMode.begun(config.debezium()));
@@ -124,7 +127,7 @@ public final class BinlogSourceTask extends SourceTask {
         RowsAgain reading = rows;
         SourceTask task = debezium;
         if (stopped || reading == null && task == null) {
-            // Meanwhile, so that what was begun here may not have been there yet.
+            // stop() ran concurrently and may have missed the task that was just started.
             stopReading();
             return null;
         }
@@ -135,7 +138,7 @@ public final class BinlogSourceTask extends SourceTask {
             BinlogPosition before = latest;
             boolean rowsFirst = reading != null;
             if (before.isInterrupted() || !before.none() && SnapshotMode.of(config.debezium()).eachStart()) {
-                // Debezium would read the rows anew, and not tell of those that are deleted until then.
+                // Debezium would take a new snapshot and miss the rows that are deleted until then.
                 pending = () -> begin(before, rowsFirst);
             }
             throw e;
@@ -144,7 +147,8 @@ public final class BinlogSourceTask extends SourceTask {
         }
         polled = link.resends().stamp(polled == null ? List.of() : polled);
         stall.polled(!polled.isEmpty(), System.nanoTime() / 1_000_000, config.server());
-        // The runtime takes null for "nothing yet"; Debezium says it with an empty list. While it is stopped, something may be lacking before these.
+        // The runtime expects null for "no records"; Debezium returns an empty list. During a stop the queue is being
+        // drained, so records before these may be missing.
         if (polled.isEmpty() || stopped) {
             return null;
         }
@@ -152,7 +156,7 @@ public final class BinlogSourceTask extends SourceTask {
         BinlogPosition reached = BinlogPosition.of(told.getLast());
         latest = reached.none() ? latest : reached;
         if (reading == null && !from.none() && reached.isInterrupted()) {
-            LOG.warn(SnapshotMode.anew(config.connector(), "the server has thrown away its log since the last change that was read"));
+            LOG.warn(SnapshotMode.anew(config.connector(), "the server has purged the binlog at the stored offset"));
             from = BinlogPosition.NONE;
         }
         link.unsigned().addHeaders(told);
@@ -207,22 +211,22 @@ public final class BinlogSourceTask extends SourceTask {
         }
     }
 
-    /** Millrace looks for this by its name, and calls it before the start. */
+    /** The runtime finds this method by name and calls it before {@link #start}. */
     public void usePlugins(Function<Predicate<ClassLoader>, ClassLoader> finder) {
         plugins = finder;
     }
 
-    /** Millrace looks for this by its name, and shows them in the task's status. */
+    /** The runtime finds this method by name and shows the warnings in the task's status. */
     public List<String> taskWarnings() {
         return Stream.concat(link.warnings().all().stream(), link.resends().warnings().stream()).toList();
     }
 
-    /** Millrace looks for this by its name: a row may be far larger than Kafka's default limit. */
+    /** The runtime finds this method by name. A row can be far larger than Kafka's default limit. */
     public static int largestRecordBytes() {
         return 64 << 20;
     }
 
-    /** Millrace looks for this by its name: tables come by the million rows. */
+    /** The runtime finds this method by name. Large batches speed up snapshots of millions of rows. */
     public static int producerBatchSize() {
         return 128 * 1024;
     }
@@ -237,7 +241,7 @@ public final class BinlogSourceTask extends SourceTask {
     }
 
     /**
-     * Asks Debezium. Its classes, and those of ours that know them, are those of another plugin.
+     * Sends a signal to Debezium. Uses reflection, because Debezium and the hooks are in another class loader.
      *
      * @param data JSON
      * @return the signal's id
@@ -245,13 +249,13 @@ public final class BinlogSourceTask extends SourceTask {
     String signal(String type, String data) {
         SourceTask task = debezium;
         if (task == null) {
-            throw new ConnectException("connector " + config.connector() + " does not read changes yet; try again later");
+            throw new ConnectException("connector " + config.connector() + " is not streaming changes yet; retry later");
         }
         String id = UUID.randomUUID().toString();
         try (var _ = PluginScope.of(plugin.loader())) {
             plugin.loader().loadClass(SignalsLoader.HOOKS + "LogSignals").getMethod("send", SourceTask.class, String.class, String.class, String.class).invoke(null, task, id, type, data);
         } catch (ReflectiveOperationException e) {
-            throw new ConnectException("Debezium takes no signals for connector " + config.connector() + ": " + e, e);
+            throw new ConnectException("cannot send a signal to the Debezium task of connector " + config.connector() + ": " + e, e);
         }
         return id;
     }

@@ -11,8 +11,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * What a task shares with the classes of package {@code hook}. Debezium creates those by name in its plugin's class loader, so they find this by the connector's name,
- * and nothing in it may have a type of Debezium's.
+ * State that a task shares with the classes of package {@code hook}. Debezium instantiates those by name in its plugin's
+ * class loader, so they look this object up by connector name. It must not refer to any Debezium type.
  */
 public final class CaptureLink {
 
@@ -48,7 +48,7 @@ public final class CaptureLink {
         OPEN.remove(config.connector(), this);
     }
 
-    /** The one that was created last. */
+    /** Returns the most recently created Debezium task. */
     public SourceTask debeziumTask() {
         return debeziumTask;
     }
@@ -79,8 +79,8 @@ public final class CaptureLink {
     }
 
     public static String cascade(String table) {
-        return "table " + table + " has a foreign key with ON DELETE or ON UPDATE CASCADE or SET NULL; the server does not log the rows that it changes, so they stay as they were"
-                + " in copies: give the copy the same foreign key, or let the application change those rows itself";
+        return "table " + table + " has a foreign key with ON DELETE or ON UPDATE CASCADE or SET NULL; the server does not log the rows that such a key changes, so they remain unchanged"
+                + " in downstream copies: give the copy the same foreign key, or let the application change those rows itself";
     }
 
     /** @throws ConnectException if two of the tables would share a topic */

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** Which of a server's tables Debezium's include and exclude lists select. */
+/** The tables that Debezium's include and exclude lists select. */
 record CapturedTables(Map<String, String> debezium) {
 
     boolean contains(SqlStatement.Name table) {
@@ -23,7 +23,7 @@ record CapturedTables(Map<String, String> debezium) {
             // Commas split unless they are escaped or in a quantifier or character class.
             return Arrays.stream(list.split("(?<!\\\\),(?![^\\[{]*[\\]}])")).anyMatch(item -> Pattern.compile(item.strip(), Pattern.CASE_INSENSITIVE).matcher(name).matches());
         } catch (PatternSyntaxException e) {
-            throw new ConnectException(e.getPattern() + " is neither the name of a table nor a regular expression: " + e.getDescription(), e);
+            throw new ConnectException(e.getPattern() + " is neither a table name nor a regular expression: " + e.getDescription(), e);
         }
     }
 }

@@ -11,12 +11,12 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.wiring.BundleWiring;
 
 /**
- * Debezium's connector for a kind of server, with the driver that it needs: a plugin of its own, because the drivers' licences (LGPL, GPL) are for each user to
- * accept.
+ * Debezium's MariaDB or MySQL connector with its JDBC driver. It is a separate plugin because each user must accept the
+ * driver's licence (LGPL, GPL).
  */
 record DebeziumPlugin(Kind kind, ClassLoader loader) {
 
-    /** For a task: the runtime chooses the plugin, so that it knows whom to hand over when that is updated. */
+    /** For tasks: lets the runtime choose the plugin, so that it knows which tasks to hand over on a plugin update. */
     static DebeziumPlugin of(Kind kind, Function<Predicate<ClassLoader>, ClassLoader> plugins) {
         ClassLoader chosen = plugins.apply(loader -> loader.getResource(classFile(kind)) != null);
         return chosen == null ? of(kind) : new DebeziumPlugin(kind, new SignalsLoader(chosen));
@@ -26,7 +26,7 @@ record DebeziumPlugin(Kind kind, ClassLoader loader) {
         return kind.connectorClass().replace('.', '/') + ".class";
     }
 
-    /** @throws ConnectException with the command that installs it if it is not here */
+    /** @throws ConnectException with the install command if the plugin is not installed */
     static DebeziumPlugin of(Kind kind) {
         String file = classFile(kind);
         Bundle own = FrameworkUtil.getBundle(DebeziumPlugin.class);
@@ -42,16 +42,16 @@ record DebeziumPlugin(Kind kind, ClassLoader loader) {
                 }
             }
         }
-        throw new ConnectException("Debezium's connector for " + kind + " is not installed, which brings the database's driver; run: millrace plugin install mvn:" + kind.artifact()
+        throw new ConnectException("Debezium's connector for " + kind + " is not installed; to install it with its JDBC driver, run: millrace plugin install mvn:" + kind.artifact()
                 + ":" + new PostgresConnector().version());
     }
 
-    /** To be called, like everything else of the plugin's, in its scope. */
+    /** Instantiates a class of the plugin. Like all calls into the plugin, this must run in its scope. */
     <T> T make(String className, Class<T> type) {
         try {
             return type.cast(loader.loadClass(className).getConstructor().newInstance());
         } catch (ReflectiveOperationException e) {
-            throw new ConnectException("Debezium's connector for " + kind + " is here, but its class " + className + " cannot be used: " + e, e);
+            throw new ConnectException("Debezium's connector for " + kind + " is installed, but its class " + className + " cannot be instantiated: " + e, e);
         }
     }
 
@@ -66,7 +66,7 @@ record DebeziumPlugin(Kind kind, ClassLoader loader) {
                 continue;
             }
         }
-        throw new ConnectException("Debezium's connector for " + kind + " is installed without a driver for addresses like " + address + "; install it by millrace plugin install mvn:"
-                + kind.artifact() + ":VERSION, which brings it along");
+        throw new ConnectException("Debezium's connector for " + kind + " is installed without a JDBC driver for " + address + "; run millrace plugin install mvn:"
+                + kind.artifact() + ":VERSION, which includes the driver");
     }
 }

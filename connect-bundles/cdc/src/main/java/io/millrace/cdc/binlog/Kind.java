@@ -1,6 +1,6 @@
 package io.millrace.cdc.binlog;
 
-/** Servers whose changes come from a binary log. Debezium has a connector for each, and each has its own driver. */
+/** The servers that have a binlog. Each has its own Debezium connector and JDBC driver. */
 enum Kind {
 
     MARIADB("MariaDB", "mariadb", "MariaDb"),
@@ -20,7 +20,7 @@ enum Kind {
         return scheme.equals(MARIADB.scheme) ? MARIADB : MYSQL;
     }
 
-    /** Of addresses, with {@code jdbc:} before it of the driver's, too. */
+    /** Returns the URL scheme, which is also the JDBC subprotocol. */
     String scheme() {
         return scheme;
     }
@@ -33,7 +33,7 @@ enum Kind {
         return connectorClass() + "Task";
     }
 
-    /** With the driver among what it needs. */
+    /** Returns the Maven artifact of the connector, which depends on the driver. */
     String artifact() {
         return "io.debezium:debezium-connector-" + scheme;
     }

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the thread with which Debezium keeps a snapshot's lock alive. A snapshot that fails while it holds the lock leaves it running, and it then opens a connection
- * that nobody closes. Thread-safe.
+ * Stops the thread with which Debezium keeps a snapshot's lock alive. A snapshot that fails while it holds the lock
+ * leaves that thread running, and the thread then leaks a connection. Thread-safe.
  */
 final class LockHeartbeat {
 
@@ -17,7 +17,7 @@ final class LockHeartbeat {
     private Field coordinatorField;
     private Object coordinator;
 
-    /** To be called after the task's start and after each poll: Debezium replaces its coordinator when it restarts by itself. */
+    /** Call after the task starts and after each poll: Debezium replaces its coordinator when it restarts itself. */
     synchronized void follow(SourceTask task) {
         try {
             if (coordinatorField == null || !coordinatorField.getDeclaringClass().isInstance(task)) {
@@ -33,7 +33,7 @@ final class LockHeartbeat {
         }
     }
 
-    /** To be called after the task has stopped. */
+    /** Call after the task has stopped. */
     synchronized void end() {
         try {
             Object snapshot = coordinator == null ? null : Internals.get(coordinator, "snapshotSource");

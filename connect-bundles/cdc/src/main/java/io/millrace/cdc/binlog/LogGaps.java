@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds what in the definitions of captured tables keeps their records from being complete. */
+/** Finds features of captured tables that make their change records incomplete or wrong. */
 final class LogGaps {
 
     private static final String OF_USERS = " table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
@@ -38,10 +38,10 @@ final class LogGaps {
                 continue;
             }
             if (row.get(3).equals("period")) {
-                gaps.add("table " + table + " is system-versioned with period columns of its own, so its changes include history rows; a row is current only while "
+                gaps.add("table " + table + " is system-versioned with explicit period columns, so its changes include history rows; a row is current only while "
                         + row.get(2) + " has its largest value");
             } else if (row.get(3).equals("compressed")) {
-                gaps.add("column " + row.get(2) + " of " + table + " is COMPRESSED, which Debezium cannot read from the log; remove that attribute");
+                gaps.add("column " + row.get(2) + " of " + table + " is COMPRESSED, which Debezium cannot read from the binlog; remove that attribute");
             } else if (parallel && ZoneId.systemDefault().getRules().nextTransition(Instant.now()) != null) {
                 gaps.add("this node's time zone " + ZoneId.systemDefault() + " skips an hour in spring, and parallel snapshots shift DATETIME values in that hour; start the node with TZ=UTC");
             }
@@ -54,7 +54,7 @@ final class LogGaps {
             String query = "SHOW CREATE TABLE `" + table.database().replace("`", "``") + "`.`" + table.table().replace("`", "``") + "`";
             return new SqlStatement(BinlogServer.rows(connection, query, 2).getFirst().get(1), table.database()).cascades();
         } catch (SQLSyntaxErrorException _) {
-            // Dropped meanwhile, or only some of its columns may be read.
+            // The table was dropped meanwhile, or the user may read only some of its columns.
             return false;
         }
     }

@@ -7,7 +7,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Values as a binary log stores them, in the form that the server prints. */
+/** Converts values from their binlog encoding to the text that the server prints. */
 public final class LogValues {
 
     private static final int GROUPS = 8;
@@ -15,13 +15,13 @@ public final class LogValues {
 
     private LogValues() {}
 
-    /** The log omits trailing zero bytes of fixed-length types. */
+    /** The binlog omits trailing zero bytes of fixed-length types. */
     public static String uuid(byte[] stored) {
         ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(stored, 16));
         return new UUID(bytes.getLong(), bytes.getLong()).toString();
     }
 
-    /** The servers' latin1 is Windows-1252, with the five bytes that this leaves undefined as the control characters of the same codes. */
+    /** MySQL's latin1 is Windows-1252, except that the five undefined bytes map to the same control characters. */
     public static String latin1(byte[] stored) {
         char[] text = new String(stored, WINDOWS_1252).toCharArray();
         for (int i = 0; i < text.length; i++) {
@@ -64,7 +64,7 @@ public final class LogValues {
         return IntStream.range(from, from + 4).mapToObj(i -> Integer.toString(bytes[i] & 0xff)).collect(Collectors.joining("."));
     }
 
-    /** @param literal a member of an ENUM or SET as its definition has it, in quotes */
+    /** @param literal a quoted member of an ENUM or SET, as in the column definition */
     public static String member(String literal) {
         char quote = literal.isEmpty() ? ' ' : literal.charAt(0);
         if (quote != '\'' && quote != '"' || literal.length() < 2) {

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Tables whose rows are to be sent again because an {@code ALTER TABLE} changed them without row events. They are stored with the capture's position until their
- * rows have been polled, so that a restart does not forget them. Thread-safe.
+ * Tables that need an incremental snapshot because an {@code ALTER TABLE} changed their rows without row events. They are
+ * stored in the source offset until their rows have been polled, so that they survive a restart. Thread-safe.
  */
 public final class Resends {
 
@@ -38,7 +38,7 @@ public final class Resends {
         this.queueSize = queueSize;
     }
 
-    /** @return whether it was not waiting or being read already */
+    /** @return true unless the table was already pending or being read */
     public synchronized boolean want(Name table) {
         return tables.put(table, new Wanted(Long.MIN_VALUE)) == null;
     }
@@ -55,7 +55,10 @@ public final class Resends {
         tables.remove(table);
     }
 
-    /** To be called while no snapshot runs: a table that was requested and has not been read has failed, and is retried later. */
+    /**
+     * Returns the tables that are due, and marks them as requested. Call only while no snapshot is running: a table that
+     * is still marked as requested has then failed, and is retried later.
+     */
     public synchronized List<Name> request(long nowMs) {
         List<Name> due = new ArrayList<>();
         tables.replaceAll((table, state) -> {
@@ -68,21 +71,21 @@ public final class Resends {
         return due;
     }
 
-    /** @return the table of that name if it was requested, and not altered again since */
+    /** Marks a table as read, and returns it if it was requested and not altered again since. */
     public synchronized Optional<Name> read(String table) {
         Optional<Name> found = tables.keySet().stream().filter(name -> name.toString().equals(table) && tables.get(name) instanceof Requested).findFirst();
         found.ifPresent(name -> tables.put(name, new Read(2 * queueSize)));
         return found;
     }
 
-    /** The operator has stopped the snapshot. */
+    /** Forgets the requested tables after the operator has stopped the snapshot. */
     public synchronized void cancel() {
         tables.values().removeIf(Requested.class::isInstance);
     }
 
     synchronized List<String> warnings() {
         return tables.entrySet().stream().filter(table -> table.getValue() instanceof Wanted wanted && wanted.fromMs != Long.MIN_VALUE)
-                .map(table -> "the rows of " + table.getKey() + " were changed by ALTER TABLE and could not be read again yet; it is retried, and the log has the cause").toList();
+                .map(table -> "the rows of " + table.getKey() + " were changed by ALTER TABLE and the new snapshot has failed; it will be retried, see the node's log for the cause").toList();
     }
 
     synchronized void restore(Map<String, Object> offset) {
@@ -94,14 +97,14 @@ public final class Resends {
         }
     }
 
-    /** @param polled what one poll has returned. @return the same with the pending tables in their offsets */
+    /** Returns the records of one poll with the pending tables added to their offsets. */
     synchronized List<SourceRecord> stamp(List<SourceRecord> polled) {
         if (tables.isEmpty()) {
             return polled;
         }
         String pending = tables.keySet().stream().map(table -> URLEncoder.encode(table.database(), StandardCharsets.UTF_8) + ":"
                 + URLEncoder.encode(table.table(), StandardCharsets.UTF_8)).collect(Collectors.joining(","));
-        // It takes two empty polls, because the first may have looked before the rows were queued.
+        // Two empty polls are needed, because the first may have run before the rows were queued.
         tables.replaceAll((_, state) -> state instanceof Read read ? new Read(read.queued - (polled.isEmpty() ? queueSize : polled.size())) : state);
         tables.values().removeIf(state -> state instanceof Read read && read.queued <= 0);
         return polled.stream().map(record -> {

@@ -12,8 +12,9 @@ import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
- * All rows once more, after their first reading was interrupted. They keep the position at which that began: where this is interrupted too they come again, and what has
- * changed since that position comes after them. To be called, like everything else of Debezium's plugin, in its scope.
+ * Repeats an interrupted initial snapshot. Its records keep the offset at which the first attempt started. If it is
+ * interrupted too, it is repeated again; afterwards streaming resumes from that offset. Like all calls into Debezium's
+ * plugin, these methods must run in the plugin's scope.
  */
 final class RowsAgain {
 
@@ -32,15 +33,16 @@ final class RowsAgain {
         Map<String, String> settings = new HashMap<>(debezium);
         settings.keySet().removeAll(OF_CHANGES);
         settings.put("snapshot.mode", "initial_only");
-        // It tells with a heartbeat that it is done, and only if there are any.
+        // Debezium marks the end of the snapshot with a heartbeat, but only if heartbeats are enabled.
         settings.put("heartbeat.interval.ms", "10000");
-        // Tables may be others by now than they were at the position; the capture's own history goes on from there, as the log tells.
+        // The tables may have been altered since the offset. The connector's own schema history must continue from that
+        // offset, so this snapshot uses a temporary one.
         settings.put("schema.history.internal", "io.debezium.relational.history.MemorySchemaHistory");
         snapshot.initialize(Beginning.of(context, settings));
         snapshot.start(settings);
     }
 
-    /** @return maybe nothing */
+    /** @return a possibly empty list */
     List<SourceRecord> poll() throws InterruptedException {
         List<SourceRecord> polled = snapshot.poll();
         List<SourceRecord> rows = new ArrayList<>();
@@ -59,7 +61,7 @@ final class RowsAgain {
         return snapshot;
     }
 
-    /** Whether all of them were polled. */
+    /** Whether all rows have been polled. */
     boolean isComplete() {
         return complete;
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The class loader of Debezium's plugin, and in it those of our classes that Debezium has to find beside its own. */
+/** A child of the Debezium plugin's class loader that defines our hook classes, so that Debezium can load them. */
 final class SignalsLoader extends ClassLoader {
 
     private static final String SERVICES = "META-INF/services/";
@@ -23,10 +23,10 @@ final class SignalsLoader extends ClassLoader {
         super(plugin);
     }
 
-    /** Asked for what the plugin does not have. */
+    /** Called for classes that the plugin does not have. */
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        // With the classes in them.
+        // Nested classes go with their outer class.
         if (!name.startsWith(HOOKS) && !ADDED.contains(name.replaceFirst("\\$.*", ""))) {
             if (name.startsWith("io.millrace.cdc.")) {
                 // Shared with the task.

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * A statement in a binary log, read just far enough to tell which tables it concerns and what it does to their rows. Accepts any text: it also serves where
- * Debezium's grammar fails.
+ * A statement from the binlog, parsed just enough to determine which tables it affects and what it does to their rows.
+ * Accepts any text, because it is also used where Debezium's parser fails.
  */
 public final class SqlStatement {
 
@@ -22,7 +22,7 @@ public final class SqlStatement {
         }
     }
 
-    /** @param word in capitals; empty for a quoted name or a string */
+    /** @param word in upper case; empty for a quoted name or a string */
     private record Token(String word, String text, int start, int end) {
 
         boolean isName() {
@@ -45,7 +45,7 @@ public final class SqlStatement {
     private final String verb;
     private int at;
 
-    /** @param database the session's, for names without one */
+    /** @param database the session's default database, for unqualified names */
     public SqlStatement(String sql, String database) {
         this.sql = sql;
         this.database = database;
@@ -59,22 +59,22 @@ public final class SqlStatement {
         read();
     }
 
-    /** The tables that it creates, alters, renames, truncates or drops. */
+    /** Returns the tables that it creates, alters, renames, truncates or drops. */
     public List<Name> tables() {
         return tables;
     }
 
-    /** Tables that have other values or more rows afterwards, without row events. */
+    /** Returns the tables that get new values or rows without row events. */
     public List<Name> filled() {
         return filled;
     }
 
-    /** Tables with a column that gets a new definition, which may or may not change its values. */
+    /** Returns the tables with a redefined column, whose values may or may not change. */
     public List<Name> redefined() {
         return redefined;
     }
 
-    /** Tables that lose rows without row events, other than by {@code TRUNCATE TABLE}. */
+    /** Returns the tables that lose rows without row events, other than by {@code TRUNCATE TABLE}. */
     public List<Name> emptied() {
         return emptied;
     }
@@ -83,12 +83,12 @@ public final class SqlStatement {
         return verb.equals("TRUNCATE");
     }
 
-    /** Whether it changes rows, which a log has as a statement only if the session's {@code binlog_format} is not {@code ROW}. */
+    /** Whether it is DML, which is logged as a statement only if the session's binlog format is not {@code ROW}. */
     public boolean changesRows() {
         return Set.of("INSERT", "UPDATE", "DELETE", "REPLACE", "LOAD").contains(verb);
     }
 
-    /** Everything in it that could be the name of a table. */
+    /** Returns every identifier that could be a table name. */
     public Set<Name> mentioned() {
         Set<Name> names = new LinkedHashSet<>();
         for (int i = 0; i < tokens.size(); i++) {
@@ -105,7 +105,10 @@ public final class SqlStatement {
                 && (word(i + 2).equals("CASCADE") || word(i + 2).equals("SET")));
     }
 
-    /** The statement with {@code TINYTEXT(n)}, which no server accepts, in place of the types {@code INET4} and {@code INET6} of n bytes, which Debezium does not know. */
+    /**
+     * Replaces the types {@code INET4} and {@code INET6}, which Debezium does not know, with {@code TINYTEXT(n)}, where n
+     * is their size in bytes. No server accepts that type, so it cannot be confused with a real one.
+     */
     public String withInetAsText() {
         StringBuilder rewritten = new StringBuilder(sql);
         for (int i = tokens.size() - 1; i > 0; i--) {
@@ -117,7 +120,7 @@ public final class SqlStatement {
         return rewritten.toString();
     }
 
-    /** The table that a text such as {@code `shop`.`orders`} names. */
+    /** Parses a table name such as {@code `shop`.`orders`}. */
     public static Name name(String quoted) {
         return new SqlStatement("TRUNCATE " + quoted, "").tables.getFirst();
     }
@@ -268,7 +271,7 @@ public final class SqlStatement {
             char c = sql.charAt(start);
             int end = start + 1;
             if (sql.startsWith("/*!", start) || sql.startsWith("/*M!", start)) {
-                // The server executes what is in such a comment.
+                // The server executes the contents of such a comment.
                 end = sql.indexOf('!', start) + 1;
                 while (end < sql.length() && Character.isDigit(sql.charAt(end))) {
                     end++;

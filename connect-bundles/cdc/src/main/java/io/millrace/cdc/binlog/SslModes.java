@@ -3,7 +3,7 @@ package io.millrace.cdc.binlog;
 import java.util.Locale;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Translates the SSL modes of MariaDB, MySQL and PostgreSQL into the words of one kind of server. */
+/** Translates an SSL mode of MariaDB, MySQL or PostgreSQL into the name that the given server's driver uses. */
 final class SslModes {
 
     private SslModes() {}

@@ -14,14 +14,14 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Debezium's default form of {@code BIGINT UNSIGNED} is a signed number, and readers depend on that schema. A value above its range gets its digits in the header
- * that the JDBC sink reads, and causes a warning. Thread-safe.
+ * Handles {@code BIGINT UNSIGNED}. Debezium maps it to a signed number by default, and consumers depend on that schema.
+ * A value above the signed range is added to a header that the JDBC sink reads, and causes a warning. Thread-safe.
  */
 public final class UnsignedValues {
 
     private static final String HEADER = "millrace.values";
 
-    /** By identity: nothing in the schema says that it is unsigned, and a mark in it would change the bytes of keys. */
+    /** Compared by identity: the schema does not show that it is unsigned, and a marker would change key bytes. */
     private final Set<Schema> columns = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Schema, List<Field>> byRow = new IdentityHashMap<>();
     private final Warnings warnings;
@@ -51,7 +51,7 @@ public final class UnsignedValues {
         for (Field field : byRow.computeIfAbsent(row.schema(), schema -> schema.fields().stream().filter(column -> columns.contains(column.schema())).toList())) {
             if (row.getWithoutDefault(field.name()) instanceof Long value && value < 0) {
                 header += (header.isEmpty() ? "" : "&") + URLEncoder.encode(field.name(), StandardCharsets.UTF_8) + "=" + Long.toUnsignedString(value);
-                warnings.add("column " + field.name() + " in topic " + record.topic() + " has BIGINT UNSIGNED values of 2^63 and more, which all readers but the JDBC sink see as"
+                warnings.add("column " + field.name() + " in topic " + record.topic() + " has BIGINT UNSIGNED values of 2^63 and more, which all consumers except the JDBC sink see as"
                         + " negative numbers; set bigint.unsigned.handling.mode=precise");
             }
         }

@@ -1,2 +1,2 @@
-/** Captures MariaDB and MySQL, whose log is read by Debezium's own connectors, which the user installs. */
+/** CDC for MariaDB and MySQL. The binlog is read by Debezium's own connectors, which the user installs. */
 package io.millrace.cdc.binlog;

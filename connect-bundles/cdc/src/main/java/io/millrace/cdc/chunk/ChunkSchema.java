@@ -18,8 +18,9 @@ import java.sql.Statement;
 import java.util.Set;
 
 /**
- * The tables as they are while a chunk of their rows is read. The stream of changes has its own, which are as they were where it has got to in the server's log.
- * Of itself Debezium has one for both: after an {@code ALTER TABLE} values get into others' columns, of changes or of rows. For one thread.
+ * The table definitions at the time a snapshot chunk is read. The change stream has its own definitions, as of its
+ * position in the WAL. Debezium uses one schema for both, so after an {@code ALTER TABLE} the values of changes or of
+ * snapshot rows end up in the wrong columns. Not thread-safe.
  */
 public final class ChunkSchema extends PostgresSchema {
 
@@ -48,19 +49,19 @@ public final class ChunkSchema extends PostgresSchema {
     }
 
     /**
-     * Asked before each chunk. The table stays so until the connection's transaction ends.
+     * Called before each chunk. Locks the table against DDL until the connection's transaction ends.
      *
-     * @return null if it is not there, or not captured
+     * @return null if the table does not exist or is not captured
      */
     @Override
     public Table tableFor(TableId id) {
         Table table = isFilteredOut(id) ? null : locked(id);
-        // Columns are equal whatever the case of their names.
+        // Column.equals ignores the case of names.
         if (table != null && !(table.equals(latest) && table.retrieveColumnNames().equals(latest.retrieveColumnNames()))) {
             buildAndRegisterSchema(table);
             latest = table;
             if (streamed.tableFor(id) == null) {
-                // Nothing is dispatched of a table that the stream has not heard of.
+                // Debezium dispatches no records for a table that the stream's schema does not know.
                 streamed.refresh(table);
             }
         }
@@ -69,7 +70,7 @@ public final class ChunkSchema extends PostgresSchema {
 
     private Table locked(TableId id) {
         try {
-            // The table before is let go, and a statement that failed on it is forgotten.
+            // Release the lock on the previous table, and clear a failed transaction.
             release(database.connection());
             try (Statement lock = database.connection().createStatement()) {
                 lock.execute("SELECT FROM " + database.quotedTableIdString(id) + " LIMIT 0");
@@ -84,11 +85,15 @@ public final class ChunkSchema extends PostgresSchema {
             database.readSchema(found, null, null, id::equals, null, false);
             return found.forTable(id);
         } catch (SQLException e) {
-            throw new DebeziumException("the columns of " + id + " cannot be read: " + e.getMessage(), e);
+            throw new DebeziumException("cannot read the columns of " + id + ": " + e.getMessage(), e);
         }
     }
 
-    /** Others may alter the table again. @throws SQLException also if the connection has ended */
+    /**
+     * Releases the table lock.
+     *
+     * @throws SQLException also if the connection is closed
+     */
     static void release(Connection connection) throws SQLException {
         if (!connection.getAutoCommit()) {
             connection.rollback();

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.ConnectHeaders;
 
-/** What both kinds of Debezium's incremental snapshots need to read and send rows by a {@link ChunkSchema}. For one thread. */
+/** Reads and emits chunks with a {@link ChunkSchema}, for both kinds of incremental snapshot. Not thread-safe. */
 public final class Chunks {
 
     final PostgresConnectorConfig config;
@@ -27,7 +27,7 @@ public final class Chunks {
     final EventDispatcher<PostgresPartition, TableId> dispatcher;
     final DataChangeEventListener<PostgresPartition> listener;
     private final ErrorHandler errors;
-    /** On which the chunk was begun: Debezium would open another one unnoticed. */
+    /** The connection on which the chunk started. Debezium would silently reconnect if it is lost. */
     private Connection reading;
 
     public Chunks(PostgresConnectorConfig config, ChunkSchema schema, EventDispatcher<PostgresPartition, TableId> dispatcher,
@@ -47,25 +47,25 @@ public final class Chunks {
         }
     }
 
-    /** @param window the rows that were read, by their keys; by {@link RowKey}s afterwards */
+    /** @param window the chunk's rows by key; this method replaces the keys with {@link RowKey}s */
     void end(Map<Struct, Object[]> window) {
         Map<Struct, Object[]> read = new LinkedHashMap<>(window);
         window.clear();
         read.forEach((key, row) -> window.put(RowKey.of(key), row));
         try {
             if (reading == null) {
-                throw new SQLException("the server cannot be reached");
+                throw new SQLException("the server is unreachable");
             }
             ChunkSchema.release(reading);
         } catch (SQLException lost) {
-            // Debezium leaves the rest of the table out and goes on. So the task begins again instead, at the last row that was sent.
+            // Debezium would skip the rest of the table. Restart the task instead, at the last emitted row.
             errors.setProducerThrowable(lost);
         } finally {
             reading = null;
         }
     }
 
-    /** @return one that sends the row with the columns that it was read with */
+    /** Returns an emitter that uses the columns that the row was read with. */
     ChangeRecordEmitter<PostgresPartition> emitter(TableId table, ChangeRecordEmitter<PostgresPartition> row) {
         return new ChangeRecordEmitter<>() {
             @Override

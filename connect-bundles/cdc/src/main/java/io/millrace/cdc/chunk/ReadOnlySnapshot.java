@@ -13,7 +13,7 @@ import io.debezium.relational.TableId;
 import io.debezium.spi.schema.DataCollectionId;
 import io.debezium.util.Clock;
 
-/** An incremental snapshot that knows by the numbers of transactions which changes overtake a chunk. */
+/** An incremental snapshot that uses transaction ids as watermarks to find the changes that supersede a chunk. */
 public final class ReadOnlySnapshot extends PostgresReadOnlyIncrementalSnapshotChangeEventSource<PostgresPartition> {
 
     private final Chunks chunks;
@@ -30,7 +30,7 @@ public final class ReadOnlySnapshot extends PostgresReadOnlyIncrementalSnapshotC
         chunks.begin();
     }
 
-    /** It has just been read. */
+    /** {@link ChunkSchema} has just read the definition. */
     @Override
     protected Table refreshTableSchema(Table table) {
         return table;

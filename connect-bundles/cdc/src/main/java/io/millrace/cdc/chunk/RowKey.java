@@ -10,7 +10,10 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 
-/** A row's key without the names and types of its columns. A change takes its row out of a chunk by it, though the table was altered between the two. */
+/**
+ * A row's key without column names and types. It lets a change supersede its row in a chunk even if the table was
+ * altered between the two.
+ */
 final class RowKey {
 
     private static final String VALUES = "values";
@@ -18,7 +21,7 @@ final class RowKey {
 
     private RowKey() {}
 
-    /** @return null for the null that rows without a key have */
+    /** @return null if the row has no key */
     static Struct of(Object key) {
         if (!(key instanceof Struct columns)) {
             return null;
@@ -37,7 +40,7 @@ final class RowKey {
             case BigDecimal number -> number.stripTrailingZeros().toPlainString();
             case Date time -> Long.toString(time.getTime());
             case Struct parts -> texts(parts).toString();
-            // With their lengths, or a comma in one would make two of it.
+            // Prefix the length, so that an element with a comma differs from two elements.
             case List<?> elements -> elements.stream().map(RowKey::text).map(element -> element.length() + ":" + element).toList().toString();
             case null, default -> String.valueOf(value);
         };

@@ -12,7 +12,7 @@ import io.debezium.relational.TableId;
 import io.debezium.spi.schema.DataCollectionId;
 import io.debezium.util.Clock;
 
-/** An incremental snapshot that knows by marks in a signalling table which changes overtake a chunk. */
+/** An incremental snapshot that uses watermarks in a signal table to find the changes that supersede a chunk. */
 public final class SignalledSnapshot extends SignalBasedIncrementalSnapshotChangeEventSource<PostgresPartition, TableId> {
 
     private final Chunks chunks;

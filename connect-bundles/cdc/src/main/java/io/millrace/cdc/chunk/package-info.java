@@ -1,2 +1,2 @@
-/** Incremental snapshots: rows that are read in chunks beside the changes, also of tables that are altered meanwhile. */
+/** Incremental snapshots: rows are read in chunks while changes stream, even if their table is altered meanwhile. */
 package io.millrace.cdc.chunk;

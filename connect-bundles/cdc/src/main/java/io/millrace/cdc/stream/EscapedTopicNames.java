@@ -5,7 +5,7 @@ import io.debezium.spi.schema.DataCollectionId;
 import java.util.List;
 import java.util.Properties;
 
-/** Topic names with {@link TableTopics#escape}. Debezium creates it by its name, for PostgreSQL and in the plugins for MariaDB and MySQL. */
+/** Names topics with {@link TableTopics#escape}. Debezium instantiates it by name, for all kinds of server. */
 public final class EscapedTopicNames extends AbstractTopicNamingStrategy<DataCollectionId> {
 
     public EscapedTopicNames(Properties settings) {

@@ -16,7 +16,7 @@ import org.postgresql.core.QueryExecutorBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection whose streams are {@link PromptStream}s. */
+/** A replication connection whose streams are {@link PromptStream}s. */
 final class PromptConnection implements ReplicationConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(PromptConnection.class);
@@ -24,7 +24,7 @@ final class PromptConnection implements ReplicationConnection {
     private final ReplicationConnection connection;
     private final Consumer<ReplicationStream> between;
 
-    /** @param between to be done between two changes, on the thread that reads them */
+    /** @param betweenMessages runs between two messages, on the streaming thread */
     PromptConnection(ReplicationConnection connection, Consumer<ReplicationStream> between) {
         this.connection = connection;
         this.between = between;
@@ -40,16 +40,16 @@ final class PromptConnection implements ReplicationConnection {
         return new PromptStream(connection.startStreaming(from, position), socket(), between);
     }
 
-    /** @return null if the user has chosen others */
+    /** @return null if the user has configured another socket factory */
     private StreamSocket socket() throws SQLException {
         BaseConnection driver = ((JdbcConnection) connection).connection().unwrap(BaseConnection.class);
         try {
-            // The driver has no other way to its socket.
+            // The driver has no API for its socket.
             Field stream = QueryExecutorBase.class.getDeclaredField("pgStream");
             stream.setAccessible(true);
             return StreamSocket.below(((PGStream) stream.get(driver.getQueryExecutor())).getSocket()).orElse(null);
         } catch (ReflectiveOperationException e) {
-            LOG.warn("changes are looked for every few milliseconds, as the driver does not tell its socket: {}", e.toString());
+            LOG.warn("cannot access the PostgreSQL driver's socket, so changes are polled every few milliseconds: {}", e.toString());
             return null;
         }
     }

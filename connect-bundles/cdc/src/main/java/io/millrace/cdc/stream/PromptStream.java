@@ -7,10 +7,10 @@ import java.sql.SQLException;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
-/** Waits for the server where Debezium looks for a message: it pauses after a few looks in vain, and what comes meanwhile lies there. */
+/** Blocks on the socket when no message is pending. Debezium would sleep after a few empty polls, adding latency. */
 final class PromptStream implements ReplicationStream {
 
-    /** In between Debezium looks after its heartbeats and whether it is to stop. */
+    /** Debezium sends heartbeats and checks for a stop between two waits. */
     private static final int WAIT_MS = 50;
     private static final int BLIND_PAUSE_MS = 2;
 
@@ -19,8 +19,8 @@ final class PromptStream implements ReplicationStream {
     private final Consumer<ReplicationStream> between;
 
     /**
-     * @param socket  null if it cannot be waited for
-     * @param between to be done between two changes, on the thread that reads them
+     * @param socket null if the socket is not accessible
+     * @param betweenMessages runs between two messages, on the streaming thread
      */
     PromptStream(ReplicationStream stream, StreamSocket socket, Consumer<ReplicationStream> between) {
         this.stream = stream;
@@ -42,7 +42,7 @@ final class PromptStream implements ReplicationStream {
         try {
             return socket.await(WAIT_MS);
         } catch (IOException _) {
-            // The driver meets it, too, and can say more.
+            // The driver will hit the same error and report it with more context.
             return true;
         }
     }

@@ -22,16 +22,17 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Debezium's task, which gets changes the moment the server sends them; of itself it looks for them from time to time. It heeds {@link StreamSignals}, and tells the
- * server of a committed position without reading that back from where it is stored, which Debezium does between any two polls.
+ * Debezium's task, changed to receive changes as soon as the server sends them instead of polling. It also processes
+ * {@link StreamSignals}, and acknowledges a committed offset to the server without reading it back from the offset
+ * store, which Debezium does between any two polls.
  */
 public final class PromptTask extends PostgresConnectorTask {
 
-    // Set by the thread that starts it, read by the one that reads changes, which begins meanwhile.
+    // Written by the starting thread; read by the streaming thread, which starts concurrently.
     private volatile Consumer<ReplicationStream> signals = _ -> { };
-    /** For the thread that commits. */
+    /** Used by the committing thread only. */
     private Map<String, ?> latest;
-    // Set by the thread that commits, read by the one that tells the server.
+    // Written by the committing thread; read by the thread that acknowledges the LSN to the server.
     private volatile Map<String, ?> committed;
     private volatile Thread telling;
 
@@ -79,7 +80,7 @@ public final class PromptTask extends PostgresConnectorTask {
             OffsetContext.Loader<PostgresOffsetContext> loader) {
         PostgresPartition partition = new SharedPartition(provider.getPartitions().iterator().next());
         Map<String, ?> known = committed;
-        // Whoever is to begin there has to ask for what is stored: that may be further on than what this task was told of.
+        // A start must read the offset store, which may be ahead of the last commit that this task has seen.
         return known == null || telling != Thread.currentThread() ? super.getPreviousOffsets(() -> Set.of(partition), loader) : Offsets.of(partition, loader.load(known));
     }
 }

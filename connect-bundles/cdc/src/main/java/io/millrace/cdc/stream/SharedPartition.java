@@ -4,7 +4,7 @@ import io.debezium.connector.postgresql.PostgresPartition;
 import io.debezium.util.LoggingContext;
 import java.util.Map;
 
-/** What all records of a task say of where they come from, once; Debezium makes it anew for each. */
+/** Caches the source partition, which all records of a task share. Debezium creates a new map for each record. */
 final class SharedPartition extends PostgresPartition {
 
     private final Map<String, String> source;

@@ -12,59 +12,60 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 
 /**
- * What this node asks of a task that reads changes. It is heeded by the thread that reads them, between two of them. Of itself Debezium has another thread for it, and
- * both go on with the rows that were asked for: rows of one table come as those of another then. Debezium makes it, one for each of its tasks.
+ * The channel for signals from this node to a streaming task. The streaming thread processes them between two changes.
+ * Debezium would use a separate thread, and both threads would then advance the incremental snapshot, emitting rows of
+ * one table as rows of another. Debezium creates one instance per task.
  */
 public final class StreamSignals implements SignalChannelReader {
 
-    /** In {@code signal.enabled.channels}. */
+    /** The channel's name in {@code signal.enabled.channels}. */
     public static final String NAME = "millrace";
 
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private volatile Thread heeding;
-    /** For the thread that heeds them. */
+    /** Used only by the thread that processes signals. */
     private long reached;
     private volatile boolean isLeft;
 
     public static StreamSignals of(BaseSourceTask<?, ?> task) {
         return task.getAvailableSignalChannels().stream().filter(StreamSignals.class::isInstance).map(StreamSignals.class::cast).findFirst()
-                .orElseThrow(() -> new IllegalStateException("META-INF/services has no " + StreamSignals.class.getName()));
+                .orElseThrow(() -> new IllegalStateException("META-INF/services does not list " + StreamSignals.class.getName()));
     }
 
-    /** On any thread. */
+    /** Queues a signal. Callable from any thread. */
     public void send(SignalRecord signal) {
         send(signal, 0);
     }
 
     /**
-     * On any thread.
+     * Queues a signal. Callable from any thread.
      *
-     * @param place in the server's log, up to which changes are read first. Else older changes would come after the rows, and be the last word
-     *              on them, without the columns that their table has got since
+     * @param lsn changes up to this LSN are streamed first. Otherwise older changes would follow the snapshot rows and
+     *     overwrite them, without the columns that were added since
      */
     public void send(SignalRecord signal, long place) {
         waiting.add(new Waiting(signal, place));
     }
 
-    /** Whether there are some that are not heeded yet. */
+    /** Whether any signals have not been processed yet. */
     public boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
-    /** Has Debezium's other thread heed them after all, where there is no way to the one that reads changes. */
+    /** Lets Debezium's signal thread process the signals, for versions that give no access to the streaming thread. */
     public void leave() {
         isLeft = true;
     }
 
-    /** On the thread that reads changes. */
+    /** Processes the queued signals. Call on the streaming thread. */
     public void heed(SignalProcessor<?, ?> processor) {
         heed(processor, () -> Long.MAX_VALUE);
     }
 
     /**
-     * On the thread that reads changes.
+     * Processes the signals that are due. Call on the streaming thread.
      *
-     * @param place how far it has read the server's log
+     * @param lsn supplies the last received LSN
      */
     public void heed(SignalProcessor<?, ?> processor, LongSupplier place) {
         Waiting first = waiting.peek();
@@ -79,7 +80,7 @@ public final class StreamSignals implements SignalChannelReader {
         }
     }
 
-    /** Debezium's other thread asks, too, from time to time. */
+    /** Debezium's signal thread also calls this periodically. */
     @Override
     public List<SignalRecord> read() {
         List<SignalRecord> signals = new ArrayList<>();
@@ -99,7 +100,7 @@ public final class StreamSignals implements SignalChannelReader {
 
     @Override
     public void init(CommonConnectorConfig config) {
-        // It has no settings.
+        // No settings.
     }
 
     @Override

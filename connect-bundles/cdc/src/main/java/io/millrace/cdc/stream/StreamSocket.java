@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A socket on which a thread can wait for the server without holding up those that read and write meanwhile. The PostgreSQL driver itself only offers to look
- * whether something is there, for a millisecond, or to wait while nobody else can use the connection. Thread-safe.
+ * A socket on which one thread can wait for data without blocking other readers and writers. The PostgreSQL driver can
+ * only poll for a millisecond, or block while it holds the connection's lock. Thread-safe.
  */
 final class StreamSocket extends Socket {
 
@@ -23,14 +23,14 @@ final class StreamSocket extends Socket {
     private static final Set<StreamSocket> OPEN = ConcurrentHashMap.newKeySet();
 
     private final ReentrantLock reading = new ReentrantLock();
-    /** What reading may take, as its user has set it; 0 for ever. */
+    /** The read timeout that the caller has set; 0 means infinite. */
     private volatile int timeoutMs;
-    /** As the socket has it now. Guarded by {@link #reading}, like the next one. */
+    /** The timeout currently set on the socket. Guarded by {@link #reading}, like the next field. */
     private int appliedMs;
-    /** The byte that came while somebody waited. */
+    /** The byte that {@link #await} has read ahead. */
     private int ahead = NOTHING;
 
-    /** The one below a socket that the driver uses, which is another one with TLS. */
+    /** Finds the socket underlying the driver's socket, which is a wrapper when TLS is used. */
     static Optional<StreamSocket> below(Socket used) {
         return OPEN.stream().filter(socket -> socket == used || used.getLocalSocketAddress().equals(socket.getLocalSocketAddress())
                 && used.getRemoteSocketAddress().equals(socket.getRemoteSocketAddress())).findFirst();
@@ -48,7 +48,7 @@ final class StreamSocket extends Socket {
         super.close();
     }
 
-    /** @return whether there is something to be read, be it the connection's end */
+    /** @return whether data or the end of the stream is available */
     boolean await(int millis) throws IOException {
         reading.lock();
         try {
@@ -121,14 +121,14 @@ final class StreamSocket extends Socket {
             }
         }
 
-        /** While somebody waits there is nothing to be read. */
+        /** Acquires the read lock within the read timeout. No data is available while another thread waits. */
         private void begin() throws IOException {
             int patience = timeoutMs;
             try {
                 if (patience == 0) {
                     reading.lockInterruptibly();
                 } else if (!reading.tryLock(patience, TimeUnit.MILLISECONDS)) {
-                    throw new SocketTimeoutException("nothing came within " + patience + " ms");
+                    throw new SocketTimeoutException("read timed out after " + patience + " ms");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -7,12 +7,12 @@ import java.net.Socket;
 import java.util.Map;
 import javax.net.SocketFactory;
 
-/** Makes a capture's connections such that its server can be waited for. The PostgreSQL driver makes it by its name, which {@link #addTo} gives it. */
+/** Creates {@link StreamSocket}s. The PostgreSQL driver instantiates it by the name that {@link #addTo} configures. */
 public final class StreamSockets extends SocketFactory {
 
     private static final String OPTION = "socketFactory";
 
-    /** Unless the user has sockets of another kind, such as those of a proxy: then changes are looked for every few milliseconds. */
+    /** Configures this factory unless the user has set one, as for a proxy. Changes are polled in that case. */
     public static void addTo(Map<String, String> properties) {
         if (!properties.containsKey("database." + OPTION)) {
             properties.putIfAbsent("driver." + OPTION, StreamSockets.class.getName());

@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Keeps two tables from sharing a topic because a topic's name cannot have all the characters of theirs. */
+/** Prevents two tables from sharing a topic when their names contain characters that topic names do not allow. */
 public final class TableTopics {
 
     public static final String ESCAPE = "topic.name.escape";
-    public static final String ESCAPE_DOC = "Write characters of schema and table names that a topic cannot have as _uXXXX instead of _, so that no two tables share a topic";
+    public static final String ESCAPE_DOC = "Escape characters that are illegal in topic names as _uXXXX instead of _, so that no two tables share a topic";
 
     private static final String STRATEGY = "topic.naming.strategy";
     private static final String ESCAPING = TableTopics.class.getPackageName() + ".EscapedTopicNames";
@@ -23,18 +23,18 @@ public final class TableTopics {
     public static void configure(Map<String, String> given, Map<String, String> debezium) {
         if (Boolean.parseBoolean(given.getOrDefault(ESCAPE, "").strip())) {
             if (given.containsKey(STRATEGY)) {
-                throw new ConfigException(ESCAPE + "=true has no effect with a " + STRATEGY + " of your own; remove one of them");
+                throw new ConfigException(ESCAPE + "=true has no effect with a custom " + STRATEGY + "; remove one of them");
             }
             debezium.put(STRATEGY, ESCAPING);
         }
     }
 
-    /** Different names stay different. */
+    /** Escapes a name. Distinct names give distinct results. */
     public static String escape(String name) {
         return TO_ESCAPE.matcher(name).replaceAll(found -> found.group().chars().mapToObj(unit -> "_u" + HexFormat.of().toHexDigits((char) unit)).collect(Collectors.joining()));
     }
 
-    /** @return null if a naming strategy of the user's decides */
+    /** @return null if a custom naming strategy is configured */
     public static String topic(Map<String, String> debezium, String schema, String table) {
         String strategy = debezium.get(STRATEGY);
         boolean escapes = ESCAPING.equals(strategy);
@@ -46,7 +46,7 @@ public final class TableTopics {
         return name.substring(0, Math.min(name.length(), MAX_LENGTH));
     }
 
-    /** Why a table cannot be captured together with another. */
+    /** Returns the reason why a table cannot be captured together with another. */
     public static String collision(String topic, String other) {
         return "it would share the topic " + topic + " with " + other + ", and their rows would overwrite each other; set " + ESCAPE + "=true, or capture only one of them";
     }

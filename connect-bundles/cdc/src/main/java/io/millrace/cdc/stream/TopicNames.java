@@ -4,12 +4,15 @@ import io.debezium.schema.SchemaTopicNamingStrategy;
 import io.debezium.spi.schema.DataCollectionId;
 import java.util.Properties;
 
-/** Debezium's names of topics, with the latest one at hand: a busy table asks for its own with each row. Debezium makes it by its name in {@code topic.naming.strategy}. */
+/**
+ * Debezium's topic naming with a cache of the last result, because the name is requested for every row. Debezium
+ * instantiates it from {@code topic.naming.strategy}.
+ */
 public final class TopicNames extends SchemaTopicNamingStrategy {
 
     private record Named(DataCollectionId table, String topic) {}
 
-    // Not yet there when the parent's constructor runs.
+    // Not initialized yet while the superclass constructor runs.
     private volatile Named latest;
 
     public TopicNames(Properties settings) {

@@ -1,2 +1,2 @@
-/** The way of changes from the server's socket to Debezium's task: at once, and without looking for them all the time. */
+/** Delivers changes from the server's socket to Debezium's task immediately, without polling. */
 package io.millrace.cdc.stream;

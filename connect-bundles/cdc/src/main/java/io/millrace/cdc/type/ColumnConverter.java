@@ -128,7 +128,7 @@ public final class ColumnConverter implements CustomConverter<SchemaBuilder, Rel
                 default -> value.toString();
             };
         } catch (SQLException e) {
-            throw new DataException("a value cannot be read as text: " + e.getMessage(), e);
+            throw new DataException("cannot read a value as text: " + e.getMessage(), e);
         }
     }
 }

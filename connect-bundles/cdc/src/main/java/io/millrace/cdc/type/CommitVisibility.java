@@ -8,14 +8,17 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits until queries see a transaction whose commit is in the server's log: that is a moment later, or when a synchronous standby has it. For one thread. */
+/**
+ * Waits until a transaction whose commit is in the WAL becomes visible to queries. That happens a moment later, or when
+ * a synchronous standby has acknowledged it. Not thread-safe.
+ */
 final class CommitVisibility {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitVisibility.class);
-    /** The log has the lower 32 bits of a transaction's number. Of all numbers that end so, it is the one nearest to the newest. */
+    /** The WAL has only the lower 32 bits of a transaction id. The full id is the match nearest to the newest id. */
     private static final String VISIBLE = """
             SELECT txid_visible_in_snapshot(newest + (? - newest)::bit(32)::int, seen) FROM txid_current_snapshot() seen, txid_snapshot_xmax(seen) newest""";
-    /** The standby that the commit waits for may be the capture itself. */
+    /** The wait is limited because the standby that the commit waits for may be this connector. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(10);
 
@@ -25,7 +28,7 @@ final class CommitVisibility {
         long begin = System.nanoTime();
         while (transaction != awaited && !isVisible(connection, transaction)) {
             if (System.nanoTime() - begin > PATIENCE.toNanos()) {
-                LOG.warn("transaction {} waits for a synchronous standby, so rows whose keys it changed come without their large values; millrace capture snapshot sends them",
+                LOG.warn("transaction {} is waiting for a synchronous standby, so rows whose keys it changed are sent without their TOAST values; run millrace capture snapshot to resend them",
                         transaction);
                 break;
             }
@@ -33,7 +36,7 @@ final class CommitVisibility {
                 Thread.sleep(PAUSE);
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
-                throw new SQLException("interrupted while transaction " + transaction + " is waited for", stopped);
+                throw new SQLException("interrupted while waiting for transaction " + transaction, stopped);
             }
         }
         awaited = transaction;

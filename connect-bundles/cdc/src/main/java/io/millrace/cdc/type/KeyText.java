@@ -12,7 +12,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
-/** A column of a record's key as PostgreSQL reads it. */
+/** Formats a key column's value as text that PostgreSQL can parse. */
 final class KeyText {
 
     private KeyText() {}
@@ -30,7 +30,7 @@ final class KeyText {
         };
     }
 
-    /** A column without a time zone does not heed the one in the text. */
+    /** Formats dates and timestamps. A column without a time zone ignores the zone in the text. */
     private static String counted(String form, Number number) {
         return switch (form) {
             case "io.debezium.time.Date" -> LocalDate.ofEpochDay(number.longValue()).toString();

@@ -28,15 +28,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes rows whose key was changed. They come as new rows, but the server's log does not have their large values, as these have not changed: they are read from
- * the table. If the row is another one by now, a later change tells of that. Debezium makes it by its name in {@code post.processors}, and calls it on one thread.
+ * Completes rows whose key was updated. They are emitted as inserts, but the WAL omits their unchanged TOAST values, so
+ * these are read from the table. If the row has changed again since, a later event reports that. Debezium instantiates
+ * this class from {@code post.processors} and calls it on one thread.
  */
 public final class MovedRows implements PostProcessor, BeanRegistryAware {
 
     private static final Logger LOG = LoggerFactory.getLogger(MovedRows.class);
-    /** SQL states: there is no such schema, table or column any more. */
+    /** SQLSTATEs for a schema, table or column that no longer exists. */
     private static final Set<String> GONE = Set.of("3F000", "42P01", "42703");
-    /** Their class for a text that is no value of its column's type. */
+    /** The SQLSTATE class for a value that is invalid for its column's type. */
     private static final String NO_SUCH_VALUE = "22";
     private static final String NAME = "millrace";
     private static final int LONGEST_PLACEHOLDER = 200;
@@ -47,10 +48,10 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
     private String databaseName;
     private ByteBuffer placeholderBytes;
     private String placeholder;
-    /** As it stands in the JSON of an {@code hstore}. */
+    /** The placeholder as it appears in the JSON of an {@code hstore}. */
     private String escapedPlaceholder;
 
-    /** Sets it behind those that the user has. */
+    /** Appends this post processor to those that the user has configured. */
     public static void addTo(Map<String, String> properties) {
         properties.merge("post.processors", NAME, (others, own) -> others.isBlank() ? own : others + "," + own);
         properties.put("post.processors." + NAME + ".type", MovedRows.class.getName());
@@ -58,7 +59,7 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
 
     @Override
     public void configure(Map<String, ?> options) {
-        // It has none.
+        // No settings.
     }
 
     @Override
@@ -97,7 +98,7 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
         }
     }
 
-    /** Some values that only look so are read once more, which does no harm. */
+    /** A real value that resembles the placeholder is read again, which is harmless. */
     private boolean isMissing(Object value) {
         return switch (value) {
             case String text -> text.length() < LONGEST_PLACEHOLDER && (text.contains(placeholder) || text.contains(escapedPlaceholder));
@@ -114,7 +115,7 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
         try {
             return select(table, key, transaction);
         } catch (SQLException _) {
-            // The server may have ended the session since the last time.
+            // The server may have closed the session since the last query.
             database.close();
         }
         try {
@@ -122,12 +123,12 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
         } catch (SQLException e) {
             String state = String.valueOf(e.getSQLState());
             if (GONE.contains(state) || state.startsWith(NO_SUCH_VALUE)) {
-                // No later try would do better, and all changes behind this one would wait for ever.
-                LOG.warn("a row of {} whose key was changed comes without its large values, as it cannot be looked up (SQL state {}); millrace capture snapshot sends them",
+                // A retry would fail too, and would block all later changes forever.
+                LOG.warn("a row of {} whose key was changed is sent without its TOAST values, because the lookup failed (SQLSTATE {}); run millrace capture snapshot to resend them",
                         table.id(), state);
                 return null;
             }
-            throw new DebeziumException("the values of a row of " + table.id() + " whose key was changed cannot be read: " + e.getMessage(), e);
+            throw new DebeziumException("cannot read the TOAST values of a row of " + table.id() + " whose key was changed: " + e.getMessage(), e);
         }
     }
 
@@ -140,7 +141,7 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
                 + columns.stream().map(column -> quoted(column.name()) + " = ?").collect(Collectors.joining(" AND "));
         try (PreparedStatement query = database.connection().prepareStatement(sql)) {
             for (int i = 0; i < columns.size(); i++) {
-                // Without a type the server reads the text as one of the column's.
+                // The server parses an untyped parameter as the column's type.
                 query.setObject(i + 1, KeyText.of(columns.get(i).schema(), key.get(columns.get(i))), Types.OTHER);
             }
             try (ResultSet found = query.executeQuery()) {
@@ -149,7 +150,7 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
         }
     }
 
-    /** In the columns that the table had when the key was changed; null in those that it has lost since. */
+    /** Returns values for the columns that the table had when the key changed; null for columns dropped since. */
     private Object[] values(Table table, ResultSet row) throws SQLException {
         Object[] values = new Object[table.columns().size()];
         for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
@@ -167,6 +168,6 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
 
     @Override
     public void close() {
-        // The connection is the task's.
+        // The task owns the connection.
     }
 }

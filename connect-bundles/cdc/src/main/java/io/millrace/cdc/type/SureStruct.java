@@ -7,12 +7,12 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * A struct whose values are known to be what its schema says. Connect checks each value that is put into a struct, and all of them again when that is put into another,
- * which takes several times as long as to make both.
+ * A struct whose values are known to match its schema. Connect validates each value that is put into a struct, and all
+ * of them again when the struct is nested in another. That takes several times as long as building both structs.
  */
 public final class SureStruct extends Struct {
 
-    /** Null if Connect has a struct's values elsewhere: then they are checked after all. */
+    /** Null if this Connect version stores a struct's values differently; they are then validated as usual. */
     private static final VarHandle VALUES = values();
 
     public SureStruct(Schema schema) {
@@ -38,7 +38,7 @@ public final class SureStruct extends Struct {
         }
     }
 
-    /** @param value of the kind that the field has; whoever calls this answers for it */
+    /** @param value must match the field's schema; the caller is responsible for that */
     public SureStruct set(String name, Object value) {
         Field field = schema().field(name);
         if (VALUES == null) {
@@ -51,6 +51,6 @@ public final class SureStruct extends Struct {
 
     @Override
     public void validate() {
-        // Nothing in it is in doubt.
+        // The values are valid by construction.
     }
 }

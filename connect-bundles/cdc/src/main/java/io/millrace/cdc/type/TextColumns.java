@@ -59,7 +59,7 @@ final class TextColumns {
                 withAForm = typesWithAForm(database.connection());
                 nested = nestedColumns(database.connection());
             } catch (SQLException e) {
-                throw new RetriableException("the types of table " + table + " cannot be read: " + e.getMessage(), e);
+                throw new RetriableException("cannot read the column types of table " + table + ": " + e.getMessage(), e);
             }
             asked.put(table, new HashSet<>(Set.of(column.name())));
         }

@@ -50,7 +50,7 @@ final class Feed implements Runnable, AutoCloseable {
                 }).using(new DebeziumEngine.ConnectorCallback() {
                     @Override
                     public void taskStarted() {
-                        remarks.accept("every change from here on is shown; Ctrl-C ends it");
+                        remarks.accept("showing every change from now on; press Ctrl-C to stop");
                     }
                 }).build();
     }

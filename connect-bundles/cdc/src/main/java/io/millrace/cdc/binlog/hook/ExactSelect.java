@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The queries of snapshots. The server prints a FLOAT with six digits only, and the drivers cannot read the year 0000 as a date, so both are selected as other numbers. */
+/**
+ * Builds snapshot queries. The server prints a FLOAT with only six digits, and the drivers cannot read the year 0000 as
+ * a date, so FLOAT is selected as a double and YEAR as an integer.
+ */
 public final class ExactSelect implements SnapshotQuery, BeanRegistryAware {
 
     private RelationalDatabaseSchema schema;
@@ -31,7 +34,7 @@ public final class ExactSelect implements SnapshotQuery, BeanRegistryAware {
 
     @Override
     public void configure(Map<String, ?> options) {
-        // It has none.
+        // No settings.
     }
 
     @Override
@@ -46,7 +49,7 @@ public final class ExactSelect implements SnapshotQuery, BeanRegistryAware {
         return Optional.of(columns.stream().map(column -> exact.getOrDefault(column, column)).collect(Collectors.joining(", ", "SELECT ", " FROM " + tableId)));
     }
 
-    /** Makes the chunks of incremental snapshots use the same expressions. They also name their columns, so invisible ones are included. */
+    /** Makes incremental snapshots use the same expressions. Naming the columns also includes invisible ones. */
     static void installIn(Object incremental, RelationalDatabaseConnectorConfig config) throws ReflectiveOperationException {
         Object builder = Internals.get(incremental, "chunkQueryBuilder");
         Internals.set(incremental, "chunkQueryBuilder", Proxy.newProxyInstance(ExactSelect.class.getClassLoader(), new Class<?>[] {ChunkQueryBuilder.class}, (_, method, arguments) -> {

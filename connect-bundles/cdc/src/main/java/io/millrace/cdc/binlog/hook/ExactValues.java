@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
-/** Debezium's value converters, with the values corrected that it reads from the log differently than from a snapshot. Schemas stay as they are. */
+/** Wraps Debezium's value converters so that binlog values match snapshot values. Schemas are unchanged. */
 record ExactValues(ValueConverterProvider debezium, CaptureLink link) implements ValueConverterProvider {
 
     private static final int ZERO_YEAR = 1900;

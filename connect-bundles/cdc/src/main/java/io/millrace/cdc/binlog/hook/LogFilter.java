@@ -51,8 +51,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Stands between the binary log client and Debezium's listeners, for what Debezium would pass over in silence. It also turns any failure of the reading thread into a
- * failure of the task. For that thread.
+ * Sits between the binlog client and Debezium's listeners, and handles events that Debezium would silently skip. Also
+ * turns any failure of the binlog thread into a task failure. Runs on the binlog thread.
  */
 public final class LogFilter implements EventListener {
 
@@ -72,7 +72,7 @@ public final class LogFilter implements EventListener {
     private final RelationalDatabaseSchema schema;
     private final TableStatements statements;
     private final XaTransactions xa = new XaTransactions();
-    /** The captured tables of the current transaction, and those of them that are system-versioned, by their numbers in the log. */
+    /** The current transaction's captured tables, and the system-versioned ones among them, by binlog table id. */
     private final Map<Long, TableId> tables = new HashMap<>();
     private final Set<Long> versioned = new HashSet<>();
     private boolean ddl;
@@ -94,11 +94,11 @@ public final class LogFilter implements EventListener {
                 ExactSelect.installIn(dispatcher.getIncrementalSnapshotChangeEventSource(), this.config);
             }
         } catch (ReflectiveOperationException | LinkageError e) {
-            link.warnings().add(Internals.unsupported("rows that are sent again may have rounded FLOAT values", e));
+            link.warnings().add(Internals.unsupported("incremental snapshots may contain rounded FLOAT values", e));
         }
     }
 
-    /** Takes the place of the client's listeners; Debezium has registered its own when the client connects. */
+    /** Replaces the client's listeners. Call when the client connects, after Debezium has registered its own. */
     public void takeOver(BinaryLogClient client) {
         for (EventListener listener : List.copyOf(client.getEventListeners())) {
             client.unregisterEventListener(listener);
@@ -118,11 +118,11 @@ public final class LogFilter implements EventListener {
             handle(event, this::forward);
             if (errors.getProducerThrowable() == null) {
                 requestResends();
-                // After Debezium: a chunk is complete when the next event tells that nothing has changed meanwhile.
+                // After Debezium's listeners: a chunk is complete only when the next event shows no concurrent change.
                 signals.heed(processor);
             }
         } catch (RuntimeException | Error e) {
-            // The client would log an exception and go on; an error would end its thread unnoticed.
+            // The client would log an exception and continue; an Error would silently end its thread.
             errors.setProducerThrowable(e);
         }
     }
@@ -155,7 +155,7 @@ public final class LogFilter implements EventListener {
                 ddl = (gtid.getFlags() & MARIADB_DDL) != 0;
             }
             case XAPrepareEventData prepare -> xa.prepare(prepare.isOnePhase());
-            // Debezium unpacks it by itself.
+            // Debezium decompresses the payload itself.
             case TransactionPayloadEventData payload -> payload.getUncompressedEvents().forEach(inner -> handle(inner, _ -> { }));
             case null, default -> requireReadable(event.getHeader());
         }
@@ -193,16 +193,16 @@ public final class LogFilter implements EventListener {
         }
     }
 
-    /** Both settings can be changed while the capture runs, and the second by any session. */
+    /** Both settings can change while the connector runs, and any session can set binlog_row_value_options. */
     private void requireReadable(EventHeaderV4 header) {
         EventType type = header.getEventType();
         boolean unknown = (type == null || type == EventType.UNKNOWN) && (header.getFlags() & IGNORABLE) == 0;
         if ((unknown || type == EventType.PARTIAL_UPDATE_ROWS_EVENT) && !tables.isEmpty()) {
-            throw new ConnectException("the binary log has changes of " + tables.values() + " that Debezium cannot read, because they were written with "
+            throw new ConnectException("the binlog has changes of " + tables.values() + " that Debezium cannot read, because they were written with "
                     + (unknown ? "log_bin_compress=ON" : "binlog_row_value_options=PARTIAL_JSON") + "; turn that off, then stop the connector, delete its offsets and resume it");
         }
         if (unknown && ddl) {
-            link.warnings().add("the binary log has a compressed statement that Debezium cannot read; set log_bin_compress=OFF, and if a captured table was altered, stop the"
+            link.warnings().add("the binlog has a compressed statement that Debezium cannot read; set log_bin_compress=OFF, and if a captured table was altered, stop the"
                     + " connector, delete its offsets and resume it");
         }
     }
@@ -229,7 +229,7 @@ public final class LogFilter implements EventListener {
             case "END" -> xa.end(xid);
             case "COMMIT" -> xa.finish(xid);
             default -> xa.finish(xid).ifPresentOrElse(changes -> changes.forEach(this::dispatch), () -> link.warnings().add("XA transaction " + xid + " was rolled back, but it was"
-                    + " prepared before this task started or is too large to undo; if it changed captured tables, their copies may still have those changes"));
+                    + " prepared before this task started or is too large to undo; if it changed captured tables, downstream copies may still contain those changes"));
         }
     }
 
@@ -242,7 +242,7 @@ public final class LogFilter implements EventListener {
                     new BinlogChangeRecordEmitter<>(partition, source.getOffsetContext(), Clock.system(), operation, change.before(), change.after(), config));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ConnectException("interrupted while an XA transaction was undone", e);
+            throw new ConnectException("interrupted while undoing an XA transaction", e);
         }
     }
 
@@ -255,9 +255,9 @@ public final class LogFilter implements EventListener {
                 link.resends().forget(table);
             } else if (dispatcher.getIncrementalSnapshotChangeEventSource() == null) {
                 link.resends().forget(table);
-                link.warnings().add("ALTER TABLE has changed the rows of " + table + ", and its copies are outdated; sending them again needs gtid_mode=ON or signal.data.collection");
+                link.warnings().add("ALTER TABLE has changed the rows of " + table + ", so downstream copies are outdated; an incremental snapshot needs gtid_mode=ON or signal.data.collection");
             } else {
-                // Every character as an escape of regular expressions, which needs no further quoting in JSON.
+                // Write every character as a regex escape, which needs no further quoting in JSON.
                 String pattern = table.toString().codePoints().mapToObj(c -> "\\\\x{" + Integer.toHexString(c) + "}").collect(Collectors.joining());
                 signals.send(new SignalRecord(UUID.randomUUID().toString(), "execute-snapshot", "{\"type\": \"incremental\", \"data-collections\": [\"" + pattern + "\"]}", Map.of()));
             }

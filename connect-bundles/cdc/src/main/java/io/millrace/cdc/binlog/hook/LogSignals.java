@@ -19,15 +19,16 @@ import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * Has {@link StreamSignals} heeded by the thread that reads a server's log, between two of its events, in {@link LogFilter}. It lives in Debezium's plugin, by {@code SignalsLoader}. Debezium asks
- * it for actions once it knows how it reads the log, and before it does.
+ * Installs {@link LogFilter}, which processes {@link StreamSignals} on the binlog thread between two events. It is loaded
+ * into Debezium's plugin by {@code HookClassLoader}. It is an action provider because Debezium asks for actions after it
+ * has created the streaming source and before streaming starts.
  */
 public final class LogSignals implements SignalActionProvider {
 
-    /** Debezium before 3.4 does not tell how it reads the log. */
+    /** Debezium before 3.4 does not expose its streaming source. */
     private static final boolean IS_TOLD = Stream.of(ChangeEventSourceCoordinator.class.getMethods()).anyMatch(method -> method.getName().equals("getStreamingSource"));
 
-    /** On any thread. {@code BinlogSourceTask} finds it by its name. */
+    /** Callable from any thread. {@code BinlogSourceTask} finds this method by name. */
     public static void send(SourceTask task, String id, String type, String data) {
         StreamSignals signals = StreamSignals.of((BaseSourceTask<?, ?>) task);
         if (!IS_TOLD) {
@@ -41,7 +42,7 @@ public final class LogSignals implements SignalActionProvider {
             CommonConnectorConfig config) {
         if (IS_TOLD && coordinator.getStreamingSource().orElse(null) instanceof BinlogStreamingChangeEventSource<?, ?> source) {
             BinaryLogClient client = source.getBinaryLogClient();
-            // While nobody writes the server sends an event that often, so that signals and the rows that were asked for need not wait.
+            // An idle server sends a heartbeat at this interval, so signals and incremental snapshots need not wait.
             long patience = Math.max(1, config.getSignalPollInterval().toMillis());
             client.setHeartbeatInterval(client.getHeartbeatInterval() > 0 ? Math.min(patience, client.getHeartbeatInterval()) : patience);
             LogFilter filter = new LogFilter(dispatcher, coordinator, source, config);

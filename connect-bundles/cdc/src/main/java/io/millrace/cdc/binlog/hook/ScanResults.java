@@ -5,7 +5,7 @@ import io.debezium.pipeline.notification.Notification;
 import io.debezium.pipeline.notification.channels.NotificationChannel;
 import io.millrace.cdc.binlog.CaptureLink;
 
-/** Tells the capture which tables an incremental snapshot has read. Debezium creates it as a notification channel. */
+/** A Debezium notification channel that tells the task which tables an incremental snapshot has read. */
 public final class ScanResults implements NotificationChannel {
 
     private volatile CaptureLink link;
@@ -33,7 +33,7 @@ public final class ScanResults implements NotificationChannel {
                 case "SUCCEEDED", "EMPTY" -> link.resends().read(table);
                 case "NO_PRIMARY_KEY" -> {
                     link.resends().read(table);
-                    link.warnings().add("the rows of " + table + " cannot be sent again, because it has no primary key; its copies may be outdated");
+                    link.warnings().add("cannot take an incremental snapshot of " + table + ", because it has no primary key; downstream copies may be outdated");
                 }
                 default -> { }
             }
@@ -42,6 +42,6 @@ public final class ScanResults implements NotificationChannel {
 
     @Override
     public void close() {
-        // It holds nothing.
+        // No resources.
     }
 }

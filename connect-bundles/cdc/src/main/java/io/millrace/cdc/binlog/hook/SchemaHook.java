@@ -18,7 +18,10 @@ import io.millrace.cdc.binlog.SqlStatement;
 import java.util.Map;
 import org.apache.kafka.connect.data.Struct;
 
-/** Installs {@link TolerantParser}, {@link ExactReader} and {@link ExactValues}. It is a post processor because Debezium hands those its beans before it reads any table definition. */
+/**
+ * Installs {@link TolerantParser}, {@link ExactReader} and {@link ExactValues}. It is a post processor because Debezium
+ * injects its beans into post processors before it reads any table definition.
+ */
 public final class SchemaHook implements PostProcessor, BeanRegistryAware {
 
     @Override
@@ -47,16 +50,16 @@ public final class SchemaHook implements PostProcessor, BeanRegistryAware {
 
     @Override
     public void configure(Map<String, ?> options) {
-        // It has none.
+        // No settings.
     }
 
     @Override
     public void apply(Object key, Struct value) {
-        // Records stay as they are.
+        // Records are not modified.
     }
 
     @Override
     public void close() {
-        // It holds nothing.
+        // No resources.
     }
 }

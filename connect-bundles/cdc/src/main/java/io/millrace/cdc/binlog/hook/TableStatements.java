@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reacts to statements that change the rows of captured tables without row events: has the rows sent again, or warns. For the thread that reads the log. */
+/**
+ * Handles statements that change the rows of captured tables without row events: requests an incremental snapshot or
+ * adds a warning. Runs on the binlog thread.
+ */
 final class TableStatements {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableStatements.class);
@@ -33,11 +36,11 @@ final class TableStatements {
         this.link = link;
     }
 
-    /** @param apply hands the statement to Debezium */
+    /** @param apply passes the statement to Debezium */
     void handle(SqlStatement statement, Runnable apply) {
         warn(statement);
         Map<Name, Table> before = new HashMap<>();
-        // Before Debezium moves on, so that no position after the statement is stored without them.
+        // Register the tables first, so that no offset after the statement is stored without them.
         if (link.takesRows()) {
             captured(statement.tables()).filter(link.resends()::contains).forEach(link.resends()::want);
             captured(statement.filled()).forEach(link.resends()::want);
@@ -49,10 +52,10 @@ final class TableStatements {
                 link.resends().forget(table);
             }
         });
-        captured(statement.tables()).filter(link.resends()::contains).forEach(table -> LOG.info("the rows of {} are sent again, because its definition has changed", table));
+        captured(statement.tables()).filter(link.resends()::contains).forEach(table -> LOG.info("taking an incremental snapshot of {}, because its definition has changed", table));
     }
 
-    /** To be called before Debezium sees rows of a table that may be new. */
+    /** Call before Debezium sees rows of a table that may be new. */
     void requireOwnTopics() {
         CaptureLink.requireOwnTopics(link.settings(), schema.tableIds().stream().filter(captured::isIncluded).map(id -> new Name(id.catalog(), id.table())).toList());
     }
@@ -65,8 +68,8 @@ final class TableStatements {
         captured(statement.emptied()).filter(table -> definition(table) != null)
                 .forEach(table -> warnings.add(Warnings.rowsRemain("table " + table + " or one of its partitions was dropped or replaced")));
         if (statement.changesRows()) {
-            captured(statement.mentioned()).filter(table -> definition(table) != null).forEach(table -> warnings.add("changes that may concern " + table
-                    + " were logged as a statement and are lost; find the session that sets binlog_format to STATEMENT or MIXED, and send the rows again with millrace capture snapshot"));
+            captured(statement.mentioned()).filter(table -> definition(table) != null).forEach(table -> warnings.add("changes that may affect " + table
+                    + " were logged as a statement and are lost; find the session that sets binlog_format to STATEMENT or MIXED, and take a new snapshot with millrace capture snapshot"));
         } else if (statement.cascades()) {
             captured(statement.tables()).forEach(table -> warnings.add(CaptureLink.cascade(table.toString())));
         }

@@ -12,7 +12,7 @@ import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Debezium's DDL parser, extended by MariaDB's INET types. A statement that it cannot parse stops the capture only if it concerns a captured table. */
+/** Adds MariaDB's INET types to Debezium's DDL parser, and skips unparseable DDL about uncaptured tables. */
 final class TolerantParser implements InvocationHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(TolerantParser.class);
@@ -26,7 +26,7 @@ final class TolerantParser implements InvocationHandler {
         this.captured = captured;
     }
 
-    /** A proxy, because the interface differs between Debezium's versions. */
+    /** Returns a dynamic proxy, because the interface differs between Debezium versions. */
     DdlParser proxy() {
         return (DdlParser) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {DdlParser.class}, this);
     }
@@ -58,16 +58,16 @@ final class TolerantParser implements InvocationHandler {
         }
         for (SqlStatement.Name table : statement.tables()) {
             if (captured.isIncluded(SchemaHook.id(table))) {
-                // The same type, so that schema.history.internal.skip.unparseable.ddl still applies.
+                // Throw the same type, so that schema.history.internal.skip.unparseable.ddl still applies.
                 ParsingException named = new ParsingException(null, "Debezium cannot parse a statement about the captured table " + table
-                        + "; take the table out of tables, or update Debezium's plugin: " + sql.substring(0, Math.min(sql.length(), 300)).replaceAll("\\s+", " "));
+                        + "; remove the table from the tables setting, or update Debezium's plugin: " + sql.substring(0, Math.min(sql.length(), 300)).replaceAll("\\s+", " "));
                 named.addSuppressed(failure);
                 throw named;
             }
         }
-        // Should one of them be renamed to a captured table, no definition is better than an outdated one.
+        // If one of these is later renamed to a captured table, a missing definition is safer than an outdated one.
         statement.tables().forEach(table -> tables.removeTable(SchemaHook.id(table)));
-        LOG.info("skipped a statement that Debezium cannot parse and that concerns no captured table {}", statement.tables());
+        LOG.info("skipped a statement that Debezium cannot parse because it affects only uncaptured tables: {}", statement.tables());
         return call(parse, "", tables);
     }
 

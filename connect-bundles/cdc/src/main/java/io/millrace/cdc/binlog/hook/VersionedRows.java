@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Turns the row events of a table {@code WITH SYSTEM VERSIONING} into those of its current rows. They have two hidden columns, the start and the end of the row's
- * validity: an update also inserts a history row, and a deletion is an update that sets the end.
+ * Reduces the row events of a table {@code WITH SYSTEM VERSIONING} to changes of its current rows. Such rows have two
+ * hidden columns, the start and end of their validity. An update also inserts a history row, and a delete is an update
+ * that sets the end.
  */
 final class VersionedRows {
 
@@ -32,7 +33,7 @@ final class VersionedRows {
                 .allMatch(i -> (types[i] & 0xff) == ColumnType.TIMESTAMP_V2.getCode() && map.getColumnMetadata()[i] == 6);
     }
 
-    /** The result depends on the event alone, because Debezium's position counts events and rows. */
+    /** The result must depend on the event alone, because Debezium's offset counts events and rows. */
     static List<Event> current(Event event) {
         switch (event.getData()) {
             case WriteRowsEventData data -> data.setRows(current(data.getRows()));
@@ -73,7 +74,7 @@ final class VersionedRows {
         return rows.stream().filter(VersionedRows::isCurrent).map(VersionedRows::visible).toList();
     }
 
-    /** Its end is the largest timestamp, which is in 2038 or, since MariaDB 11.5, in 2106. */
+    /** A current row ends at the maximum timestamp, which is in 2038 or, since MariaDB 11.5, in 2106. */
     private static boolean isCurrent(Serializable[] row) {
         return row[row.length - 1] instanceof ZonedDateTime end && (end.toEpochSecond() == Integer.MAX_VALUE || end.toEpochSecond() == 0xffff_ffffL);
     }

@@ -13,26 +13,30 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The server logs the rows of an XA transaction when it is prepared, and its outcome later. Holding them back would hold back the capture's position, so they are
- * passed on, and a rollback is followed by the changes that undo them. Nobody else can change those rows in between. For the thread that reads the log.
+ * Undoes rolled-back XA transactions. The server logs their rows at prepare time and the outcome later. Buffering the
+ * rows would hold back the source offset, so they are emitted at once, and a rollback emits compensating changes. Row
+ * locks prevent other changes to those rows in between. Runs on the binlog thread.
  */
 final class XaTransactions {
 
     private static final long MAX_BYTES = 16 << 20;
 
-    /** @param before null for an insert. @param after null for a deletion */
+    /**
+     * @param before null for an insert
+     * @param after null for a delete
+     */
     record Change(TableId table, Serializable[] before, Serializable[] after) {}
 
     private record Prepared(List<Change> changes, long bytes) {}
 
     private final Map<String, Prepared> prepared = new HashMap<>();
-    /** Of the XA transaction that is being read; null outside of one, or if it is too large. */
+    /** The changes of the current XA transaction; null outside of one, or if it is too large. */
     private List<Change> open;
     private long openBytes;
     private long preparedBytes;
     private String id;
 
-    /** A transaction of any kind begins. */
+    /** Called at the start of every transaction. */
     void begin(boolean xa) {
         open = xa ? new ArrayList<>() : null;
         openBytes = 0;
