@@ -24,12 +24,12 @@ public final class Activator implements BundleActivator {
     private ServiceTracker<Broker, Broker> brokers;
 
     @Override
-    public void start(BundleContext started) {
-        context = started;
-        page.made(() -> new PageFiles(context.getBundle()));
-        data.made(() -> new CallersResource(data.paths(), this::access, false, this::clients,
+    public void start(BundleContext bundleContext) {
+        context = bundleContext;
+        page.setFactory(() -> new PageFiles(context.getBundle()));
+        data.setFactory(() -> new PerCallerResource(data.paths(), this::access, false, this::clients,
                 clients -> new PageData(context, NodeConfig.of(context), clients)));
-        proxy.made(() -> new CallersResource(proxy.paths(), this::access, true, this::clients, RestProxy::new));
+        proxy.setFactory(() -> new PerCallerResource(proxy.paths(), this::access, true, this::clients, RestProxy::new));
         for (LazyResource resource : new LazyResource[] {page, data, proxy}) {
             context.registerService(HttpResource.class, resource, null);
         }
@@ -49,7 +49,7 @@ public final class Activator implements BundleActivator {
     }
 
     @Override
-    public void stop(BundleContext stopped) throws Exception {
+    public void stop(BundleContext bundleContext) throws Exception {
         synchronized (this) {
             if (brokers != null) {
                 // Whoever still asks is told that the broker stops, rather than that a client is closed.

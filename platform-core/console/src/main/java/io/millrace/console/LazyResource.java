@@ -11,16 +11,16 @@ final class LazyResource implements HttpResource, AutoCloseable {
 
     private final Set<String> paths;
     private final Set<String> pages;
-    private Callable<HttpResource> maker;
-    private HttpResource made;
+    private Callable<HttpResource> factory;
+    private HttpResource delegate;
 
     LazyResource(Set<String> paths, Set<String> pages) {
         this.paths = paths;
         this.pages = pages;
     }
 
-    synchronized void made(Callable<HttpResource> by) {
-        maker = by;
+    synchronized void setFactory(Callable<HttpResource> newFactory) {
+        factory = newFactory;
     }
 
     @Override
@@ -39,15 +39,15 @@ final class LazyResource implements HttpResource, AutoCloseable {
     }
 
     private synchronized HttpResource resource() throws Exception {
-        if (made == null) {
-            made = maker.call();
+        if (delegate == null) {
+            delegate = factory.call();
         }
-        return made;
+        return delegate;
     }
 
     @Override
     public synchronized void close() throws Exception {
-        if (made instanceof AutoCloseable closeable) {
+        if (delegate instanceof AutoCloseable closeable) {
             closeable.close();
         }
     }

@@ -9,15 +9,15 @@ import io.millrace.api.health.HealthCheck.State;
 import io.millrace.api.http.HttpResource;
 import io.millrace.api.http.OtherNodes;
 import io.millrace.api.plugin.PluginManager;
-import io.millrace.kernel.access.Entrance;
+import io.millrace.kernel.access.RestAuthorizer;
 import io.millrace.kernel.access.SessionResource;
 import io.millrace.kernel.access.UsersResource;
 import io.millrace.kernel.archive.Limits;
 import io.millrace.kernel.http.HttpListener;
-import io.millrace.kernel.http.OpenNetwork;
+import io.millrace.kernel.http.AnonymousAccessCheck;
 import io.millrace.kernel.http.HttpListener.Door;
 import io.millrace.kernel.http.PublicUrl;
-import io.millrace.kernel.http.Round;
+import io.millrace.kernel.http.ScatterGather;
 import io.millrace.kernel.http.WorkerRest;
 import io.millrace.kernel.metrics.Metrics;
 import io.millrace.kernel.plugin.HotDeploy;
@@ -88,11 +88,11 @@ public final class Activator implements BundleActivator {
         Access access = rules == null ? null : context.getService(rules);
         worker = access == null ? WorkerRest.of(context, config) : null;
         Door door = worker == null ? door(config, access) : worker.door();
-        OpenNetwork open = OpenNetwork.of(config, access != null, door.entrance().isClosed() || worker != null && worker.authenticates());
+        AnonymousAccessCheck open = AnonymousAccessCheck.of(config, access != null, door.entrance().isSecured() || worker != null && worker.authenticates());
         http = HttpListener.open(context, config.get("http.listen"), config.getLong("http.body.max.bytes"), door);
         LOG.info("REST interface at {}{}", http.address().contains("://") ? "" : "http://", http.address());
         if (worker != null) {
-            worker.openFurtherListeners(config.getLong("http.body.max.bytes"));
+            worker.openExtraListeners(config.getLong("http.body.max.bytes"));
         }
 
         Path folder = config.data().resolve("plugins");
@@ -103,7 +103,7 @@ public final class Activator implements BundleActivator {
         address.put(HTTP_ADDRESS, http.address());
         context.registerService(new String[] {PluginManager.class.getName(), HealthCheck.class.getName()}, plugins, address);
         context.registerService(HttpResource.class, status, address);
-        context.registerService(OtherNodes.class, new Round(http.neighbours()), null);
+        context.registerService(OtherNodes.class, new ScatterGather(http.neighbours()), null);
         context.registerService(HttpResource.class, new PluginsResource(plugins, plugins.retired(), folder.resolve("uploads"),
                 config.data().resolve("dumps"), limits.packedBytes()), address);
         context.registerService(HttpResource.class, new SessionResource(door.entrance()), address);
@@ -145,7 +145,7 @@ public final class Activator implements BundleActivator {
     private static Door door(NodeConfig config, Access access) throws IOException {
         boolean isEncrypted = config.getBoolean("http.encrypt");
         PublicUrl publicUrl = PublicUrl.parse(config.get(PublicUrl.KEY));
-        Entrance entrance = Entrance.of(access, config.data().resolve("run"), isEncrypted || publicUrl.isEncrypted(),
+        RestAuthorizer entrance = RestAuthorizer.of(access, config.data().resolve("run"), isEncrypted || publicUrl.isEncrypted(),
                 Duration.ofMillis(config.getLong("http.session.idle.ms")));
         return new Door(entrance, isEncrypted ? access.encryption() : null, publicUrl);
     }

@@ -5,7 +5,7 @@ import io.millrace.api.cluster.Cluster.Subscription;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.plugin.PluginException;
 import io.millrace.kernel.http.HttpListener;
-import io.millrace.kernel.http.Neighbours;
+import io.millrace.kernel.http.PeerNodes;
 import io.millrace.kernel.plugin.LivePlugins;
 import io.millrace.kernel.plugin.SharedPlugins;
 import io.millrace.kernel.status.ClusterStatus;
@@ -27,18 +27,18 @@ import org.slf4j.LoggerFactory;
 final class Membership implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
-    private static final int AGAIN_SECONDS = 5;
+    private static final int RETRY_SECONDS = 5;
 
     private final BundleContext context;
     private final HttpListener http;
     private final LivePlugins plugins;
     private final StatusResource status;
     private final Dictionary<String, ?> properties;
-    private final Neighbours neighbours;
-    private final Semaphore news = new Semaphore(0);
+    private final PeerNodes peers;
+    private final Semaphore changes = new Semaphore(0);
     private final Subscription subscription;
     private Thread thread;
-    private volatile SharedPlugins shared;
+    private volatile SharedPlugins sharedPlugins;
 
     /** @param properties the properties of the OSGi services that this class registers */
     Membership(BundleContext context, Cluster cluster, HttpListener http, LivePlugins plugins, StatusResource status,
@@ -48,51 +48,51 @@ final class Membership implements AutoCloseable {
         this.plugins = plugins;
         this.status = status;
         this.properties = properties;
-        this.neighbours = http.neighbours();
-        this.subscription = cluster.onChange(() -> changed(cluster));
-        changed(cluster);
+        this.peers = http.neighbours();
+        this.subscription = cluster.onChange(() -> onClusterChange(cluster));
+        onClusterChange(cluster);
     }
 
-    private synchronized void changed(Cluster cluster) {
+    private synchronized void onClusterChange(Cluster cluster) {
         if (thread == null && cluster.isShared()) {
-            thread = Thread.ofPlatform().name("cluster-membership").daemon().start(this::follow);
+            thread = Thread.ofPlatform().name("cluster-membership").daemon().start(this::run);
         }
-        news.release();
-        SharedPlugins told = shared;
-        if (told != null) {
-            told.changed();
+        changes.release();
+        SharedPlugins published = sharedPlugins;
+        if (published != null) {
+            published.onClusterChange();
         }
     }
 
-    private void follow() {
+    private void run() {
         try {
-            ClusterStatus nodes = new ClusterStatus(neighbours, InstantSource.system());
+            ClusterStatus nodes = new ClusterStatus(peers, InstantSource.system());
             status.nodes(nodes);
             context.registerService(HealthCheck.class, nodes, properties);
-            SharedPlugins followed = plugins.share(neighbours);
-            shared = followed;
-            context.registerService(HealthCheck.class, followed, properties);
+            SharedPlugins synchronizer = plugins.share(peers);
+            sharedPlugins = synchronizer;
+            context.registerService(HealthCheck.class, synchronizer, properties);
             while (true) {
-                boolean told = tell(nodes);
-                boolean again = followed.follow() || !told;
-                if (again) {
-                    news.tryAcquire(AGAIN_SECONDS, TimeUnit.SECONDS);
+                boolean published = publish(nodes);
+                boolean retry = synchronizer.sync() || !published;
+                if (retry) {
+                    changes.tryAcquire(RETRY_SECONDS, TimeUnit.SECONDS);
                 } else {
-                    news.acquire();
+                    changes.acquire();
                 }
-                news.drainPermits();
+                changes.drainPermits();
             }
-        } catch (InterruptedException | IllegalStateException stopping) {
-            LOG.debug("the kernel is stopping", stopping);
+        } catch (InterruptedException | IllegalStateException e) {
+            LOG.debug("the kernel is stopping", e);
         } catch (PluginException e) {
             LOG.error("cannot synchronize plugins with the other nodes: {}", e.getMessage());
         }
     }
 
     /** @return whether the offline nodes and this node's REST address are published */
-    private boolean tell(ClusterStatus nodes) {
-        Cluster cluster = neighbours.cluster();
-        int self = neighbours.self();
+    private boolean publish(ClusterStatus nodes) {
+        Cluster cluster = peers.cluster();
+        int self = peers.self();
         if (cluster == null || self < 0) {
             return false;
         }
@@ -101,13 +101,13 @@ final class Membership implements AutoCloseable {
         byte[] address = http.address(host).getBytes(StandardCharsets.UTF_8);
         String id = Integer.toString(self);
         try {
-            nodes.look();
-            if (!Arrays.equals(address, cluster.values(Neighbours.ADDRESSES).get(id))) {
-                cluster.put(Neighbours.ADDRESSES, id, address);
+            nodes.recordOfflineNodes();
+            if (!Arrays.equals(address, cluster.values(PeerNodes.ADDRESSES).get(id))) {
+                cluster.put(PeerNodes.ADDRESSES, id, address);
             }
             return true;
-        } catch (RuntimeException later) {
-            LOG.warn("cannot publish the REST address and the offline nodes to the cluster, will retry: {}", later.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("cannot publish the REST address and the offline nodes to the cluster, will retry: {}", e.getMessage());
             return false;
         }
     }

@@ -3,7 +3,7 @@ package io.millrace.structure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import io.millrace.kernel.access.RouteRights;
+import io.millrace.kernel.access.RoutePermissions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every route of the REST interface has its right in {@link RouteRights}; one that has none would be for administrators alone. */
+/** Every route of the REST interface has its right in {@link RoutePermissions}; one that has none would be for administrators alone. */
 class RoutesTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
@@ -27,7 +27,7 @@ class RoutesTest {
 
     @Test
     void everyRouteOfConnectHasItsRight() throws IOException {
-        Set<String> known = RouteRights.all().stream().map(route -> route.method() + " " + route.path()).collect(Collectors.toSet());
+        Set<String> known = RoutePermissions.all().stream().map(route -> route.method() + " " + route.path()).collect(Collectors.toSet());
         Set<String> served = new TreeSet<>();
         try (Stream<Path> files = Files.list(PROJECT.resolve("connect-bundles/runtime/src/main/java/io/millrace/connect/rest"))) {
             for (Path file : files.toList()) {
@@ -44,7 +44,7 @@ class RoutesTest {
         "platform-core/kernel/src/main/java/io/millrace/kernel/status/PluginsResource.java, /plugins",
         "streams-bundle/engine/src/main/java/io/millrace/streams/job/JobsResource.java, /jobs"})
     void everyPathOfOthersHasItsRight(String file, String begin) throws IOException {
-        Set<String> known = RouteRights.all().stream().map(RouteRights.Route::path).filter(path -> path.startsWith(begin)).flatMap(path -> Stream.of(path.split("/")))
+        Set<String> known = RoutePermissions.all().stream().map(RoutePermissions.Route::path).filter(path -> path.startsWith(begin)).flatMap(path -> Stream.of(path.split("/")))
                 .collect(Collectors.toSet());
         Set<String> compared = SEGMENT.matcher(Files.readString(PROJECT.resolve(file))).results().map(found -> found.group(1)).collect(Collectors.toSet());
         compared.remove("mermaid");
@@ -65,7 +65,7 @@ class RoutesTest {
     void thePageTellsTheRightsThatThereAre() {
         Map<String, String> words = Map.of("LOOK", "`Describe`", "CONFIGURATIONS", "`DescribeConfigs`", "OPERATE", "`AlterConfigs`", "ADMINISTER", "`Alter`", "NONE", "none", "OWN", "any login");
         String page = read(PROJECT.resolve("docs/security.md"));
-        assertThat(Stream.of(RouteRights.Right.values()).map(Enum::name)).allSatisfy(right -> assertThat(page).contains("| " + words.get(right)));
+        assertThat(Stream.of(RoutePermissions.Permission.values()).map(Enum::name)).allSatisfy(right -> assertThat(page).contains("| " + words.get(right)));
     }
 
     private static String read(Path file) {

@@ -52,7 +52,7 @@ public interface Access {
      *                  acts for its operator
      * @param request   the request that needs the permission
      */
-    boolean allows(String principal, String host, Wish wish, String request);
+    boolean allows(String principal, String host, Wish action, String request);
 
     /** Whether the principal's permissions depend on its address, because an ACL that applies to it names a host. */
     default boolean dependsOnHost(String principal) {
@@ -95,7 +95,7 @@ public interface Access {
      * @param actions a resource name that ends in {@code *} is a prefix
      * @throws IllegalArgumentException if ACLs are not enabled or a name is invalid
      */
-    void allow(String user, List<Wish> wishes);
+    void allow(String user, List<Wish> actions);
 
     /**
      * Deletes the user and its ALLOW ACLs, so that a later user of the same name does not inherit them.

@@ -64,7 +64,7 @@ public interface Cluster {
     }
 
     /** Returns up to {@code limit} under-replicated partitions, ordered by topic and partition. */
-    default List<Lagging> lagging(int most) {
+    default List<Lagging> lagging(int limit) {
         return List.of();
     }
 
@@ -74,7 +74,7 @@ public interface Cluster {
      *
      * @return a handle that unregisters the listener
      */
-    Subscription onChange(Runnable changed);
+    Subscription onChange(Runnable listener);
 
     /** A listener registration. {@link #close} never fails. */
     interface Subscription extends AutoCloseable {

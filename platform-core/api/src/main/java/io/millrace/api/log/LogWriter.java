@@ -84,7 +84,7 @@ public interface LogWriter extends AutoCloseable {
      *                missing leader; later batches for the partition wait during the retries
      * @return one result per batch, in order; the future itself fails only if nothing was written
      */
-    CompletableFuture<List<Appended>> append(List<Batch> batches, Duration patience) throws InterruptedException;
+    CompletableFuture<List<Appended>> append(List<Batch> batches, Duration timeout) throws InterruptedException;
 
     /** Adds a group's offsets to the transaction (TxnOffsetCommit). They take effect when it commits. */
     CompletableFuture<Void> commit(Producer producer, Committer committer, List<Position> positions);

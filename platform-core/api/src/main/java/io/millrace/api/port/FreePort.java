@@ -53,7 +53,7 @@ public final class FreePort {
         for (int port = first; port < first + ports; port++) {
             try (ServerSocket _ = new ServerSocket(port, 1, loopback)) {
                 // The port is free.
-            } catch (BindException taken) {
+            } catch (BindException e) {
                 return false;
             }
         }

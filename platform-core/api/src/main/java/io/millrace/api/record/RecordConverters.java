@@ -50,7 +50,7 @@ public interface RecordConverters {
      * @return one result per content, in order
      * @throws IllegalArgumentException if the converter does not exist or its settings are invalid
      */
-    List<Reading> read(String topic, Part part, Choice by, List<Content> contents) throws InterruptedException;
+    List<Reading> read(String topic, Part part, Choice converter, List<Content> contents) throws InterruptedException;
 
     /**
      * Serializes JSON to keys or values.
@@ -62,18 +62,18 @@ public interface RecordConverters {
      * @return the bytes and headers of each item, up to and including the first that violates the schema
      * @throws IllegalArgumentException in the same cases as {@link #read}
      */
-    List<Writing> write(String topic, Part part, Choice by, List<byte[]> json, Content like) throws InterruptedException;
+    List<Writing> write(String topic, Part part, Choice converter, List<byte[]> json, Content template) throws InterruptedException;
 
     /**
      * Serializes a single key or value.
      *
      * @throws IllegalArgumentException also if it violates the schema
      */
-    default Content write(String topic, Part part, Choice by, byte[] json, Content like) throws InterruptedException {
-        Writing written = write(topic, part, by, List.of(json), like).getFirst();
-        if (written.content() == null) {
-            throw new IllegalArgumentException(written.problem());
+    default Content write(String topic, Part part, Choice converter, byte[] json, Content template) throws InterruptedException {
+        Writing result = write(topic, part, converter, List.of(json), template).getFirst();
+        if (result.content() == null) {
+            throw new IllegalArgumentException(result.problem());
         }
-        return written.content();
+        return result.content();
     }
 }

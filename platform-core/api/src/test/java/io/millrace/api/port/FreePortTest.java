@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class FreePortTest {
 
     @Test
-    void noOutgoingConnectionGetsAPortThatWasFound() throws Exception {
+    void foundPortsAreOutsideTheEphemeralRange() throws Exception {
         InetAddress loopback = InetAddress.getByName("127.0.0.1");
         Set<Integer> found = new HashSet<>();
         for (int i = 0; i < 100; i++) {
@@ -20,14 +20,14 @@ class FreePortTest {
         assertThat(found).as("no duplicates").hasSize(100);
         // The OS takes ports for outgoing connections and for listeners on port 0 from the same range.
         for (int i = 0; i < 200; i++) {
-            try (ServerSocket chosen = new ServerSocket(0, 1, loopback)) {
-                assertThat(found).allMatch(port -> port < 32_768).doesNotContain(chosen.getLocalPort());
+            try (ServerSocket ephemeral = new ServerSocket(0, 1, loopback)) {
+                assertThat(found).allMatch(port -> port < 32_768).doesNotContain(ephemeral.getLocalPort());
             }
         }
     }
 
     @Test
-    void aPortInUseIsPassedOver() throws Exception {
+    void aPortInUseIsSkipped() throws Exception {
         int taken = FreePort.find();
         try (ServerSocket _ = new ServerSocket(taken, 1, InetAddress.getByName("127.0.0.1"))) {
             int before = FreePort.find();
@@ -45,7 +45,7 @@ class FreePortTest {
     }
 
     @Test
-    void portsBehindAFoundOneAreNobodyElses() throws Exception {
+    void portRangesDoNotOverlap() throws Exception {
         Set<Integer> found = new HashSet<>();
         for (int i = 0; i < 20; i++) {
             int first = FreePort.find(6);

@@ -28,19 +28,19 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class KafkaClients implements AutoCloseable {
 
     private static final ClassLoader KAFKA = Producer.class.getClassLoader();
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
     /** Kept between requests; more are made if more ask at once. */
-    private static final int IDLE_READERS = 2;
-    private static final int LARGEST_REQUEST = 64 << 20;
+    private static final int MAX_IDLE_CONSUMERS = 2;
+    private static final int MAX_REQUEST_BYTES = 64 << 20;
 
     private final Supplier<Broker> brokers;
     private final String principal;
-    private final Deque<Consumer<byte[], byte[]>> readers = new ArrayDeque<>();
-    private final Semaphore oneAtATime = new Semaphore(1, true);
+    private final Deque<Consumer<byte[], byte[]>> idleConsumers = new ArrayDeque<>();
+    private final Semaphore unbatchedSend = new Semaphore(1, true);
     private String address;
     private Admin admin;
     private Producer<byte[], byte[]> producer;
-    private Producer<byte[], byte[]> soleProducer;
+    private Producer<byte[], byte[]> unbatchedProducer;
 
     /**
      * @param brokers   gives null while there is none
@@ -66,15 +66,15 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     public synchronized Admin admin() {
-        look();
+        resetIfAddressChanged();
         if (admin == null) {
-            admin = make(() -> Admin.create(settings("console-admin", Map.of("default.api.timeout.ms", 20_000, "request.timeout.ms", 15_000))));
+            admin = create(() -> Admin.create(settings("console-admin", Map.of("default.api.timeout.ms", 20_000, "request.timeout.ms", 15_000))));
         }
         return admin;
     }
 
     public synchronized Producer<byte[], byte[]> producer() {
-        look();
+        resetIfAddressChanged();
         if (producer == null) {
             producer = newProducer("http-producer", Map.of());
         }
@@ -82,28 +82,28 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /** Sends a record in a batch of its own, and waits for the result. @throws org.apache.kafka.common.KafkaException if it is not written */
-    public RecordMetadata sendAlone(ProducerRecord<byte[], byte[]> record) throws InterruptedException {
-        oneAtATime.acquire();
+    public RecordMetadata sendUnbatched(ProducerRecord<byte[], byte[]> record) throws InterruptedException {
+        unbatchedSend.acquire();
         try {
-            return got(soleProducer().send(record));
+            return await(unbatchedProducer().send(record));
         } finally {
-            oneAtATime.release();
+            unbatchedSend.release();
         }
     }
 
-    private synchronized Producer<byte[], byte[]> soleProducer() {
-        look();
-        if (soleProducer == null) {
-            soleProducer = newProducer("http-large-producer", Map.of("linger.ms", 0, "buffer.memory", LARGEST_REQUEST));
+    private synchronized Producer<byte[], byte[]> unbatchedProducer() {
+        resetIfAddressChanged();
+        if (unbatchedProducer == null) {
+            unbatchedProducer = newProducer("http-large-producer", Map.of("linger.ms", 0, "buffer.memory", MAX_REQUEST_BYTES));
         }
-        return soleProducer;
+        return unbatchedProducer;
     }
 
-    private Producer<byte[], byte[]> newProducer(String clientId, Map<String, ?> more) {
+    private Producer<byte[], byte[]> newProducer(String clientId, Map<String, ?> overrides) {
         Map<String, Object> settings = settings(clientId, Map.of("acks", "all", "enable.idempotence", true, "max.block.ms", 5_000L,
-                "delivery.timeout.ms", 30_000, "request.timeout.ms", 20_000, "max.request.size", LARGEST_REQUEST));
-        settings.putAll(more);
-        return make(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
+                "delivery.timeout.ms", 30_000, "request.timeout.ms", 20_000, "max.request.size", MAX_REQUEST_BYTES));
+        settings.putAll(overrides);
+        return create(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
     }
 
     /**
@@ -111,11 +111,11 @@ public final class KafkaClients implements AutoCloseable {
      * without a pause, so one that has never sent a record is not kept.
      */
     public synchronized void dropUnusedProducers() {
-        producer = keptIfUsed(producer);
-        soleProducer = keptIfUsed(soleProducer);
+        producer = closeIfUnused(producer);
+        unbatchedProducer = closeIfUnused(unbatchedProducer);
     }
 
-    private static Producer<byte[], byte[]> keptIfUsed(Producer<byte[], byte[]> producer) {
+    private static Producer<byte[], byte[]> closeIfUnused(Producer<byte[], byte[]> producer) {
         if (producer == null || producer.metrics().entrySet().stream().anyMatch(metric -> metric.getKey().name().equals("record-send-total")
                 && metric.getValue().metricValue() instanceof Number sent && sent.longValue() > 0)) {
             return producer;
@@ -130,48 +130,48 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /** A consumer of the caller's own, who closes it. */
-    public Consumer<byte[], byte[]> consumer(String clientId, Map<String, ?> more) {
+    public Consumer<byte[], byte[]> consumer(String clientId, Map<String, ?> overrides) {
         broker();
-        Map<String, Object> settings = settings(clientId, more);
-        return make(() -> new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+        Map<String, Object> settings = settings(clientId, overrides);
+        return create(() -> new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
     }
 
-    public interface Reading<T> {
-        T with(Consumer<byte[], byte[]> reader) throws Exception;
+    public interface ConsumerTask<T> {
+        T run(Consumer<byte[], byte[]> consumer) throws Exception;
     }
 
     /** Lends a consumer that is in no group, reads what is committed only, and may be assigned at will. */
-    public <T> T read(Reading<T> reading) throws Exception {
-        String before;
-        Consumer<byte[], byte[]> reader;
+    public <T> T read(ConsumerTask<T> task) throws Exception {
+        String borrowedAddress;
+        Consumer<byte[], byte[]> consumer;
         synchronized (this) {
-            look();
-            before = address;
-            reader = readers.poll();
+            resetIfAddressChanged();
+            borrowedAddress = address;
+            consumer = idleConsumers.poll();
         }
-        if (reader == null) {
-            reader = consumer("console-reader", Map.of("enable.auto.commit", false, "auto.offset.reset", "earliest", "isolation.level", "read_committed",
+        if (consumer == null) {
+            consumer = consumer("console-reader", Map.of("enable.auto.commit", false, "auto.offset.reset", "earliest", "isolation.level", "read_committed",
                     "allow.auto.create.topics", false, "default.api.timeout.ms", 15_000, "fetch.max.wait.ms", 200));
         }
-        boolean well = false;
+        boolean succeeded = false;
         try {
-            T result = reading.with(reader);
-            reader.unsubscribe();
-            well = true;
+            T result = task.run(consumer);
+            consumer.unsubscribe();
+            succeeded = true;
             return result;
         } finally {
-            if (!well || !keep(reader, before)) {
-                reader.close();
+            if (!succeeded || !returnToPool(consumer, borrowedAddress)) {
+                consumer.close();
             }
         }
     }
 
-    private synchronized boolean keep(Consumer<byte[], byte[]> reader, String madeFor) {
-        return readers.size() < IDLE_READERS && madeFor.equals(address) && readers.add(reader);
+    private synchronized boolean returnToPool(Consumer<byte[], byte[]> consumer, String borrowedAddress) {
+        return idleConsumers.size() < MAX_IDLE_CONSUMERS && borrowedAddress.equals(address) && idleConsumers.add(consumer);
     }
 
     /** The result, or the client's own exception. */
-    public static <T> T got(Future<T> future) throws InterruptedException {
+    public static <T> T await(Future<T> future) throws InterruptedException {
         try {
             return future.get();
         } catch (ExecutionException e) {
@@ -183,17 +183,17 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /** After a restart the broker has another address for those in its process. */
-    private void look() {
-        String now = broker().bootstrapServers();
-        if (!now.equals(address)) {
+    private void resetIfAddressChanged() {
+        String current = broker().bootstrapServers();
+        if (!current.equals(address)) {
             closeAll();
-            address = now;
+            address = current;
         }
     }
 
-    private Map<String, Object> settings(String clientId, Map<String, ?> more) {
+    private Map<String, Object> settings(String clientId, Map<String, ?> overrides) {
         Map<String, Object> settings = new HashMap<>(broker().clientSettings(principal));
-        settings.putAll(more);
+        settings.putAll(overrides);
         settings.put("client.id", clientId);
         settings.put("reconnect.backoff.max.ms", 1_000L);
         settings.put("enable.metrics.push", false);
@@ -202,25 +202,25 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /** Clients look classes up by name, and their threads keep the loader that they are born with. */
-    private static <T> T make(Supplier<T> maker) {
+    private static <T> T create(Supplier<T> factory) {
         try (var _ = PluginScope.of(KAFKA)) {
-            return maker.get();
+            return factory.get();
         }
     }
 
     private void closeAll() {
-        readers.forEach(Consumer::close);
-        readers.clear();
+        idleConsumers.forEach(Consumer::close);
+        idleConsumers.clear();
         if (producer != null) {
-            producer.close(CLOSE_LIMIT);
+            producer.close(CLOSE_TIMEOUT);
             producer = null;
         }
-        if (soleProducer != null) {
-            soleProducer.close(CLOSE_LIMIT);
-            soleProducer = null;
+        if (unbatchedProducer != null) {
+            unbatchedProducer.close(CLOSE_TIMEOUT);
+            unbatchedProducer = null;
         }
         if (admin != null) {
-            admin.close(CLOSE_LIMIT);
+            admin.close(CLOSE_TIMEOUT);
             admin = null;
         }
     }

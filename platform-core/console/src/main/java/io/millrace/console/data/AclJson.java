@@ -20,7 +20,7 @@ import org.apache.kafka.common.resource.ResourceType;
 final class AclJson {
 
     /** Constants of Kafka's enums that no ACL has. */
-    private static final Set<String> OF_FILTERS = Set.of("UNKNOWN", "ANY", "MATCH");
+    private static final Set<String> FILTER_ONLY = Set.of("UNKNOWN", "ANY", "MATCH");
     private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     private AclJson() {}
@@ -33,7 +33,7 @@ final class AclJson {
 
     /** Any ACL that a broker may have stored. */
     static AclBinding parse(JsonNode json) {
-        Fields.only(json, "principal", "host", "permission", "operation", "resource_type", "pattern_type", "resource_name");
+        Fields.rejectUnknown(json, "principal", "host", "permission", "operation", "resource_type", "pattern_type", "resource_name");
         return new AclBinding(
                 new ResourcePattern(constant(json, "resource_type", ResourceType.values()), Json.text(json, "resource_name"),
                         constant(json, "pattern_type", PatternType.values())),
@@ -55,7 +55,7 @@ final class AclJson {
 
     private static <T extends Enum<T>> T constant(JsonNode json, String field, T[] constants) {
         String name = Json.text(json, field);
-        List<T> valid = Arrays.stream(constants).filter(constant -> !OF_FILTERS.contains(constant.name())).toList();
+        List<T> valid = Arrays.stream(constants).filter(constant -> !FILTER_ONLY.contains(constant.name())).toList();
         return valid.stream().filter(constant -> constant.name().equals(name)).findFirst()
                 .orElseThrow(() -> new HttpError(422, field + " must be one of " + valid + ", not " + name));
     }

@@ -30,30 +30,30 @@ final class Acls {
     /** {@code state} is enabled, disabled if there is no authorizer, or forbidden if an external cluster does not show its ACLs to the node. */
     ObjectNode all() throws InterruptedException {
         boolean isExternal = clients.broker().isForeign();
-        ObjectNode answer = Json.object().put("external", isExternal);
-        ArrayNode acls = answer.putArray("acls");
+        ObjectNode response = Json.object().put("external", isExternal);
+        ArrayNode acls = response.putArray("acls");
         try {
-            KafkaClients.got(clients.admin().describeAcls(AclBindingFilter.ANY).values()).stream().sorted(ORDER).map(AclJson::of).forEach(acls::add);
-            return answer.put("state", "enabled");
+            KafkaClients.await(clients.admin().describeAcls(AclBindingFilter.ANY).values()).stream().sorted(ORDER).map(AclJson::of).forEach(acls::add);
+            return response.put("state", "enabled");
         } catch (SecurityDisabledException | UnsupportedVersionException _) {
-            return answer.put("state", "disabled");
-        } catch (AuthorizationException refused) {
+            return response.put("state", "disabled");
+        } catch (AuthorizationException e) {
             if (!isExternal) {
-                throw refused;
+                throw e;
             }
-            return answer.put("state", "forbidden");
+            return response.put("state", "forbidden");
         }
     }
 
-    /** @param asked acls: a list; nothing is created if one of them is malformed */
-    ObjectNode create(ObjectNode asked) throws InterruptedException {
+    /** @param request acls: a list; nothing is created if one of them is malformed */
+    ObjectNode create(ObjectNode request) throws InterruptedException {
         requireCallersClient();
-        Fields.only(asked, "acls");
-        JsonNode acls = asked.path("acls");
+        Fields.rejectUnknown(request, "acls");
+        JsonNode acls = request.path("acls");
         if (!acls.isArray() || acls.isEmpty()) {
             throw new HttpError(422, "acls must be a list of at least one ACL");
         }
-        KafkaClients.got(clients.admin().createAcls(acls.valueStream().map(AclJson::parseNew).toList()).all());
+        KafkaClients.await(clients.admin().createAcls(acls.valueStream().map(AclJson::parseNew).toList()).all());
         return PageData.done();
     }
 
@@ -68,7 +68,7 @@ final class Acls {
             fields.put(name, values.getFirst());
         });
         AclBinding acl = AclJson.parse(fields);
-        if (KafkaClients.got(clients.admin().deleteAcls(List.of(acl.toFilter())).all()).isEmpty()) {
+        if (KafkaClients.await(clients.admin().deleteAcls(List.of(acl.toFilter())).all()).isEmpty()) {
             throw new HttpError(404, "there is no ACL " + acl);
         }
         return PageData.done();

@@ -16,7 +16,7 @@ import org.apache.kafka.common.errors.ApiException;
 /** The log folders of all nodes, and what the topics take there. Thread-safe. */
 final class Disks {
 
-    private static final long FRESH_NANOS = 3_000_000_000L;
+    private static final long CACHE_TTL_NANOS = 3_000_000_000L;
     /** A node that does not answer must not hold up the list of topics for long. */
     private static final int TIMEOUT_MS = 5_000;
 
@@ -37,47 +37,47 @@ final class Disks {
 
     private final KafkaClients clients;
     private Usage usage;
-    private long at;
+    private long refreshedAt;
 
     Disks(KafkaClients clients) {
         this.clients = clients;
     }
 
     synchronized Usage usage() throws InterruptedException {
-        if (usage == null || System.nanoTime() - at > FRESH_NANOS) {
-            usage = look();
-            at = System.nanoTime();
+        if (usage == null || System.nanoTime() - refreshedAt > CACHE_TTL_NANOS) {
+            usage = describe();
+            refreshedAt = System.nanoTime();
         }
         return usage;
     }
 
-    private Usage look() throws InterruptedException {
+    private Usage describe() throws InterruptedException {
         Admin admin = clients.admin();
-        List<Integer> nodes = KafkaClients.got(admin.describeCluster().nodes()).stream().map(Node::id).sorted().toList();
+        List<Integer> nodes = KafkaClients.await(admin.describeCluster().nodes()).stream().map(Node::id).sorted().toList();
         List<Disk> disks = new ArrayList<>();
         Map<String, Long> topics = new HashMap<>();
-        Map<Integer, KafkaFuture<Map<String, LogDirDescription>>> answers = admin.describeLogDirs(nodes, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
+        Map<Integer, KafkaFuture<Map<String, LogDirDescription>>> responses = admin.describeLogDirs(nodes, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
                 .descriptions();
         boolean isComplete = true;
         for (int node : nodes) {
-            if (!isTold(answers.get(node))) {
+            if (!succeeds(responses.get(node))) {
                 isComplete = false;
                 continue;
             }
-            for (Map.Entry<String, LogDirDescription> folder : KafkaClients.got(answers.get(node)).entrySet()) {
-                LogDirDescription found = folder.getValue();
-                disks.add(new Disk(node, folder.getKey(), found.totalBytes().orElse(-1), found.usableBytes().orElse(-1),
-                        found.error() == null ? "" : found.error().getMessage()));
-                found.replicaInfos().forEach((partition, replica) -> topics.merge(partition.topic(), replica.size(), Long::sum));
+            for (Map.Entry<String, LogDirDescription> directory : KafkaClients.await(responses.get(node)).entrySet()) {
+                LogDirDescription description = directory.getValue();
+                disks.add(new Disk(node, directory.getKey(), description.totalBytes().orElse(-1), description.usableBytes().orElse(-1),
+                        description.error() == null ? "" : description.error().getMessage()));
+                description.replicaInfos().forEach((partition, replica) -> topics.merge(partition.topic(), replica.size(), Long::sum));
             }
         }
         return new Usage(disks, topics, isComplete);
     }
 
     /** Topics are listed also for a user who may not see the disks, and on a service that does not report them. */
-    private static boolean isTold(KafkaFuture<?> answer) throws InterruptedException {
+    private static boolean succeeds(KafkaFuture<?> response) throws InterruptedException {
         try {
-            KafkaClients.got(answer);
+            KafkaClients.await(response);
             return true;
         } catch (ApiException _) {
             return false;

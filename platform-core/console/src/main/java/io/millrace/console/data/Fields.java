@@ -12,7 +12,7 @@ final class Fields {
     private Fields() {}
 
     /** @throws HttpError naming the first field that is not one of these */
-    static void only(JsonNode object, String... known) {
+    static void rejectUnknown(JsonNode object, String... known) {
         for (var field : object.properties()) {
             if (!List.of(known).contains(field.getKey())) {
                 throw new HttpError(422, "unknown field " + field.getKey() + "; the fields are " + String.join(", ", known));

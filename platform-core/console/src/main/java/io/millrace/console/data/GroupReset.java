@@ -28,62 +28,62 @@ final class GroupReset {
     }
 
     ObjectNode delete(String group) throws InterruptedException {
-        KafkaClients.got(clients.admin().deleteConsumerGroups(List.of(group)).all());
+        KafkaClients.await(clients.admin().deleteConsumerGroups(List.of(group)).all());
         return PageData.done();
     }
 
-    /** @param asked topic or topics, to (earliest, latest, offset or time), value, and preview: whether only to tell what it would do */
-    ObjectNode apply(String group, ObjectNode asked) throws InterruptedException {
+    /** @param request topic or topics, to (earliest, latest, offset or time), value, and preview: whether only to tell what it would do */
+    ObjectNode apply(String group, ObjectNode request) throws InterruptedException {
         Admin admin = clients.admin();
         List<TopicPartition> partitions = new ArrayList<>();
-        for (TopicDescription topic : KafkaClients.got(admin.describeTopics(topics(asked)).allTopicNames()).values()) {
+        for (TopicDescription topic : KafkaClients.await(admin.describeTopics(topics(request)).allTopicNames()).values()) {
             topic.partitions().forEach(partition -> partitions.add(new TopicPartition(topic.name(), partition.partition())));
         }
         partitions.sort(Groups::order);
-        Map<TopicPartition, Long> targets = targets(admin, partitions, asked);
-        Map<TopicPartition, OffsetAndMetadata> before = KafkaClients.got(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
-        if (!asked.path("preview").asBoolean()) {
+        Map<TopicPartition, Long> targets = targets(admin, partitions, request);
+        Map<TopicPartition, OffsetAndMetadata> before = KafkaClients.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+        if (!request.path("preview").asBoolean()) {
             Map<TopicPartition, OffsetAndMetadata> offsets = targets.entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getKey, target -> new OffsetAndMetadata(target.getValue())));
-            KafkaClients.got(admin.alterConsumerGroupOffsets(group, offsets).all());
+            KafkaClients.await(admin.alterConsumerGroupOffsets(group, offsets).all());
         }
-        ObjectNode answer = Json.object();
-        ArrayNode changes = answer.putArray("changes");
+        ObjectNode response = Json.object();
+        ArrayNode changes = response.putArray("changes");
         for (TopicPartition partition : partitions) {
             if (targets.containsKey(partition)) {
                 ObjectNode change = changes.addObject().put("topic", partition.topic()).put("partition", partition.partition());
                 change.put("from", before.get(partition) == null ? null : before.get(partition).offset()).put("to", targets.get(partition));
             }
         }
-        return answer;
+        return response;
     }
 
-    private static Set<String> topics(ObjectNode asked) {
-        if (!asked.has("topics")) {
-            return Set.of(Json.text(asked, "topic"));
+    private static Set<String> topics(ObjectNode request) {
+        if (!request.has("topics")) {
+            return Set.of(Json.text(request, "topic"));
         }
         Set<String> topics = new TreeSet<>();
-        asked.path("topics").forEach(topic -> topics.add(topic.asText()));
+        request.path("topics").forEach(topic -> topics.add(topic.asText()));
         if (topics.isEmpty()) {
             throw new HttpError(422, "topics must name at least one");
         }
         return topics;
     }
 
-    private static Map<TopicPartition, Long> targets(Admin admin, List<TopicPartition> partitions, ObjectNode asked) throws InterruptedException {
+    private static Map<TopicPartition, Long> targets(Admin admin, List<TopicPartition> partitions, ObjectNode request) throws InterruptedException {
         Map<TopicPartition, Long> latest = Topics.offsets(admin, partitions, OffsetSpec.latest());
-        return switch (Json.text(asked, "to")) {
+        return switch (Json.text(request, "to")) {
             case "earliest" -> Topics.offsets(admin, partitions, OffsetSpec.earliest());
             case "latest" -> latest;
             case "offset" -> {
-                long offset = Json.number(asked, "value");
+                long offset = Json.number(request, "value");
                 Map<TopicPartition, Long> earliest = Topics.offsets(admin, partitions, OffsetSpec.earliest());
-                Map<TopicPartition, Long> within = new HashMap<>();
-                latest.forEach((partition, end) -> within.put(partition, Math.clamp(offset, earliest.getOrDefault(partition, 0L), end)));
-                yield within;
+                Map<TopicPartition, Long> clamped = new HashMap<>();
+                latest.forEach((partition, end) -> clamped.put(partition, Math.clamp(offset, earliest.getOrDefault(partition, 0L), end)));
+                yield clamped;
             }
             case "time" -> {
-                Map<TopicPartition, Long> found = Topics.offsets(admin, partitions, OffsetSpec.forTimestamp(Json.number(asked, "value")));
+                Map<TopicPartition, Long> found = Topics.offsets(admin, partitions, OffsetSpec.forTimestamp(Json.number(request, "value")));
                 // Where no record is that young, there is only what comes.
                 found.replaceAll((partition, offset) -> offset < 0 ? latest.getOrDefault(partition, 0L) : offset);
                 yield found;

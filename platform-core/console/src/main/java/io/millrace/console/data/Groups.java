@@ -38,24 +38,24 @@ final class Groups {
         this.topics = topics;
     }
 
-    ObjectNode all() throws InterruptedException {
+    ObjectNode list() throws InterruptedException {
         Admin admin = clients.admin();
         ListGroupsResult listing = admin.listGroups();
-        List<GroupListing> listed = KafkaClients.got(listing.valid()).stream().sorted(Comparator.comparing(GroupListing::groupId)).toList();
-        Map<TopicPartition, Long> ends = topics.now().ends();
+        List<GroupListing> listed = KafkaClients.await(listing.valid()).stream().sorted(Comparator.comparing(GroupListing::groupId)).toList();
+        Map<TopicPartition, Long> endOffsets = topics.snapshot().endOffsets();
         Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = committed(admin,
                 listed.stream().filter(group -> !group.protocol().equals("share")).map(GroupListing::groupId).toList());
-        Map<String, ConsumerGroupDescription> described = described(admin, listed.stream().filter(Groups::isOfConsumers).map(GroupListing::groupId).toList());
-        ObjectNode answer = Json.object();
-        ArrayNode problems = answer.putArray("problems");
-        KafkaClients.got(listing.errors()).forEach(error -> problems.add("A broker did not list its groups: " + error.getMessage()));
-        ArrayNode groups = answer.putArray("groups");
+        Map<String, ConsumerGroupDescription> described = describe(admin, listed.stream().filter(Groups::isConsumerGroup).map(GroupListing::groupId).toList());
+        ObjectNode response = Json.object();
+        ArrayNode problems = response.putArray("problems");
+        KafkaClients.await(listing.errors()).forEach(error -> problems.add("A broker did not list its groups: " + error.getMessage()));
+        ArrayNode groups = response.putArray("groups");
         for (GroupListing group : listed) {
-            Map<String, Long> lags = lags(committed.getOrDefault(group.groupId(), Map.of()), ends);
+            Map<String, Long> lags = lags(committed.getOrDefault(group.groupId(), Map.of()), endOffsets);
             ConsumerGroupDescription description = described.get(group.groupId());
-            ObjectNode one = summary(groups.addObject(), group).put("members", description == null ? null : Integer.valueOf(description.members().size()))
+            ObjectNode json = summary(groups.addObject(), group).put("members", description == null ? null : Integer.valueOf(description.members().size()))
                     .put("lag", lags.isEmpty() ? null : Long.valueOf(lags.values().stream().mapToLong(Long::longValue).sum()));
-            ObjectNode byTopic = one.putObject("topics");
+            ObjectNode byTopic = json.putObject("topics");
             lags.forEach(byTopic::put);
             if (description != null) {
                 // A member reads, though nothing is committed yet.
@@ -63,10 +63,10 @@ final class Groups {
                         .filter(topic -> !lags.containsKey(topic)).forEach(byTopic::putNull);
             }
         }
-        return answer;
+        return response;
     }
 
-    private static boolean isOfConsumers(GroupListing group) {
+    private static boolean isConsumerGroup(GroupListing group) {
         return group.protocol().isEmpty() || group.protocol().equals("consumer");
     }
 
@@ -75,28 +75,28 @@ final class Groups {
                 .put("state", group.groupState().map(Object::toString).orElse(""));
     }
 
-    private static Map<String, Long> lags(Map<TopicPartition, OffsetAndMetadata> committed, Map<TopicPartition, Long> ends) {
+    private static Map<String, Long> lags(Map<TopicPartition, OffsetAndMetadata> committed, Map<TopicPartition, Long> endOffsets) {
         Map<String, Long> lags = new TreeMap<>();
         committed.forEach((partition, offset) -> {
-            if (offset != null && ends.containsKey(partition)) {
-                lags.merge(partition.topic(), Math.max(0, ends.get(partition) - offset.offset()), Long::sum);
+            if (offset != null && endOffsets.containsKey(partition)) {
+                lags.merge(partition.topic(), Math.max(0, endOffsets.get(partition) - offset.offset()), Long::sum);
             }
         });
         return lags;
     }
 
     /** Without those that cannot be described. */
-    private static Map<String, ConsumerGroupDescription> described(Admin admin, List<String> groups) throws InterruptedException {
+    private static Map<String, ConsumerGroupDescription> describe(Admin admin, List<String> groups) throws InterruptedException {
         Map<String, ConsumerGroupDescription> described = new HashMap<>();
         for (var group : admin.describeConsumerGroups(groups).describedGroups().entrySet()) {
             try {
-                described.put(group.getKey(), KafkaClients.got(group.getValue()));
+                described.put(group.getKey(), KafkaClients.await(group.getValue()));
             } catch (ApiException _) {
                 // Deleted or denied since it was listed.
             } catch (RuntimeException _) {
                 // One assignment that the client cannot parse fails all groups of the same request.
                 if (groups.size() > 1) {
-                    described.putAll(described(admin, List.of(group.getKey())));
+                    described.putAll(describe(admin, List.of(group.getKey())));
                 }
             }
         }
@@ -108,12 +108,12 @@ final class Groups {
         if (groups.isEmpty()) {
             return Map.of();
         }
-        ListConsumerGroupOffsetsResult answer = admin.listConsumerGroupOffsets(groups.stream().distinct()
+        ListConsumerGroupOffsetsResult response = admin.listConsumerGroupOffsets(groups.stream().distinct()
                 .collect(Collectors.toMap(group -> group, _ -> new ListConsumerGroupOffsetsSpec())));
         Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new HashMap<>();
         for (String group : groups) {
             try {
-                committed.put(group, KafkaClients.got(answer.partitionsToOffsetAndMetadata(group)));
+                committed.put(group, KafkaClients.await(response.partitionsToOffsetAndMetadata(group)));
             } catch (ApiException _) {
                 // Deleted or denied since it was listed.
             }
@@ -121,41 +121,41 @@ final class Groups {
         return committed;
     }
 
-    ObjectNode one(String id) throws InterruptedException {
+    ObjectNode get(String id) throws InterruptedException {
         Admin admin = clients.admin();
-        ObjectNode answer = Json.object();
+        ObjectNode response = Json.object();
         Map<TopicPartition, String> owners = new HashMap<>();
         try {
-            ConsumerGroupDescription group = KafkaClients.got(admin.describeConsumerGroups(List.of(id)).describedGroups().get(id));
-            answer.put("id", id).put("type", group.type().toString()).put("protocol", "consumer").put("state", group.groupState().toString())
+            ConsumerGroupDescription group = KafkaClients.await(admin.describeConsumerGroups(List.of(id)).describedGroups().get(id));
+            response.put("id", id).put("type", group.type().toString()).put("protocol", "consumer").put("state", group.groupState().toString())
                     .put("assignor", group.partitionAssignor());
-            ArrayNode members = answer.putArray("members");
+            ArrayNode members = response.putArray("members");
             group.members().forEach(member -> {
                 members.addObject().put("id", member.consumerId()).put("client", member.clientId()).put("host", member.host())
                         .put("partitions", member.assignment().topicPartitions().size());
                 member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member.clientId()));
             });
-        } catch (AuthorizationException | RetriableException refused) {
-            throw refused;
+        } catch (AuthorizationException | RetriableException e) {
+            throw e;
         } catch (RuntimeException _) {
             // It is no consumer group, or has an assignment that the client cannot parse.
-            summary(answer, KafkaClients.got(admin.listGroups().valid()).stream().filter(group -> group.groupId().equals(id)).findFirst()
+            summary(response, KafkaClients.await(admin.listGroups().valid()).stream().filter(group -> group.groupId().equals(id)).findFirst()
                     .orElseThrow(() -> new HttpError(404, "there is no group " + id))).putNull("members");
         }
         Map<TopicPartition, OffsetAndMetadata> committed = committed(admin, List.of(id)).getOrDefault(id, Map.of());
-        Topics.Snapshot now = topics.now(committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        Topics.Snapshot snapshot = topics.snapshot(committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         Map<TopicPartition, OffsetAndMetadata> all = new HashMap<>(committed);
         owners.keySet().forEach(partition -> all.putIfAbsent(partition, null));
-        ArrayNode partitions = answer.putArray("partitions");
+        ArrayNode partitions = response.putArray("partitions");
         all.entrySet().stream().sorted((a, b) -> order(a.getKey(), b.getKey())).forEach(entry -> {
             TopicPartition partition = entry.getKey();
-            ObjectNode one = partitions.addObject().put("topic", partition.topic()).put("partition", partition.partition())
-                    .put("member", owners.getOrDefault(partition, "")).put("begin", now.begins().get(partition)).put("end", now.ends().get(partition));
+            ObjectNode json = partitions.addObject().put("topic", partition.topic()).put("partition", partition.partition())
+                    .put("member", owners.getOrDefault(partition, "")).put("begin", snapshot.startOffsets().get(partition)).put("end", snapshot.endOffsets().get(partition));
             if (entry.getValue() != null) {
-                one.put("offset", entry.getValue().offset());
+                json.put("offset", entry.getValue().offset());
             }
         });
-        return answer;
+        return response;
     }
 
     static int order(TopicPartition a, TopicPartition b) {

@@ -30,18 +30,18 @@ final class MavenPlugins {
 
     private final BundleContext context;
     private final Path library;
-    private final Path work;
+    private final Path workDirectory;
 
     /** @param library folder with the resolver and what it needs, which are loaded for the time of a call */
-    MavenPlugins(BundleContext context, Path library, Path work) {
+    MavenPlugins(BundleContext context, Path library, Path workDirectory) {
         this.context = context;
         this.library = library;
-        this.work = work;
+        this.workDirectory = workDirectory;
     }
 
-    /** @param asked coordinates, and name if it is an update of that plugin */
-    ObjectNode deliver(ObjectNode asked) throws IOException {
-        String text = Json.text(asked, "coordinates").strip();
+    /** @param request coordinates, and name if it is an update of that plugin */
+    ObjectNode install(ObjectNode request) throws IOException {
+        String text = Json.text(request, "coordinates").strip();
         var coordinates = COORDINATES.matcher(text);
         if (!coordinates.matches()) {
             throw new HttpError(422, "'" + text + "' is not GROUP:ARTIFACT:VERSION, such as org.apache.kafka:connect-file:4.3.1");
@@ -51,35 +51,35 @@ final class MavenPlugins {
             throw new HttpError(503, "the plugin manager is starting or stopping; try again in a moment");
         }
         PluginManager manager = context.getService(reference);
-        Files.createDirectories(work);
-        Path folder = Files.createTempDirectory(work, "maven");
+        Files.createDirectories(workDirectory);
+        Path directory = Files.createTempDirectory(workDirectory, "maven");
         try {
-            Path plugin = fetched(coordinates.group(1), folder);
-            PluginManager.PluginInfo done = asked.hasNonNull("name") ? manager.update(Json.text(asked, "name"), Delivery.of(plugin)) : manager.install(Delivery.of(plugin));
-            return Json.object().put("name", done.name()).put("version", done.version()).put("state", done.state().name()).put("detail", done.detail());
-        } catch (PluginException refused) {
-            throw new HttpError(400, refused.getMessage());
+            Path plugin = fetch(coordinates.group(1), directory);
+            PluginManager.PluginInfo installed = request.hasNonNull("name") ? manager.update(Json.text(request, "name"), Delivery.of(plugin)) : manager.install(Delivery.of(plugin));
+            return Json.object().put("name", installed.name()).put("version", installed.version()).put("state", installed.state().name()).put("detail", installed.detail());
+        } catch (PluginException e) {
+            throw new HttpError(400, e.getMessage());
         } finally {
-            delete(folder);
+            delete(directory);
         }
     }
 
     /** @return the one file, or a folder of all that it needs */
-    private Path fetched(String coordinates, Path folder) throws IOException {
+    private Path fetch(String coordinates, Path directory) throws IOException {
         List<Path> files;
         try (URLClassLoader loader = new URLClassLoader(jars(), ClassLoader.getPlatformClassLoader()); var _ = PluginScope.of(loader)) {
             @SuppressWarnings("unchecked")
             var resolver = (BiFunction<String, Consumer<String>, List<Path>>) loader.loadClass(RESOLVER).getConstructor().newInstance();
             files = resolver.apply(coordinates, _ -> { });
-        } catch (IllegalArgumentException notFound) {
-            throw new HttpError(400, notFound.getMessage());
-        } catch (ReflectiveOperationException broken) {
-            throw new IOException(RESOLVER + " cannot be loaded: " + broken + "; unpack the distribution again", broken);
+        } catch (IllegalArgumentException e) {
+            throw new HttpError(400, e.getMessage());
+        } catch (ReflectiveOperationException e) {
+            throw new IOException(RESOLVER + " cannot be loaded: " + e + "; unpack the distribution again", e);
         }
         if (files.size() == 1) {
             return files.getFirst();
         }
-        Path plugin = Files.createDirectory(folder.resolve(files.getFirst().getFileName().toString().replaceFirst("\\.jar$", "")));
+        Path plugin = Files.createDirectory(directory.resolve(files.getFirst().getFileName().toString().replaceFirst("\\.jar$", "")));
         for (Path file : files) {
             Files.copy(file, plugin.resolve(file.getFileName()));
         }
@@ -96,9 +96,9 @@ final class MavenPlugins {
         return jars.toArray(URL[]::new);
     }
 
-    private static void delete(Path folder) throws IOException {
+    private static void delete(Path directory) throws IOException {
         List<Path> all;
-        try (Stream<Path> tree = Files.walk(folder)) {
+        try (Stream<Path> tree = Files.walk(directory)) {
             all = tree.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path path : all) {

@@ -46,36 +46,36 @@ public final class PageData implements HttpResource {
         RecordExport export = new RecordExport(clients, converters);
         StoredRecords stored = new StoredRecords(clients, topics);
         Acls acls = new Acls(clients);
-        NodeFigures figures = new NodeFigures(clients, traffic, disks);
+        NodeMetrics metrics = new NodeMetrics(clients, traffic, disks);
         MavenPlugins plugins = new MavenPlugins(context, config.home().resolve("lib/maven"), config.data().resolve("plugins/uploads"));
-        routes.on("GET", "/console/data/topics", (_, _) -> Json.answer(topics.all()))
-                .on("POST", "/console/data/topics", (call, _) -> Json.answer(settings.create(Json.body(call))))
-                .on("GET", TOPIC, (_, path) -> Json.answer(topics.one(path.getFirst())))
-                .on("DELETE", TOPIC, (_, path) -> Json.answer(settings.delete(path.getFirst())))
-                .on("POST", TOPIC + "/partitions", (call, path) -> Json.answer(settings.addPartitions(path.getFirst(), Json.body(call))))
-                .on("GET", TOPIC + "/config", (_, path) -> Json.answer(settings.of(path.getFirst())))
-                .on("PUT", TOPIC + "/config", (call, path) -> Json.answer(settings.change(path.getFirst(), Json.body(call))))
-                .on("GET", TOPIC + "/records", (call, path) -> Json.answer(records.read(path.getFirst(), call)))
+        routes.on("GET", "/console/data/topics", (_, _) -> Json.response(topics.list()))
+                .on("POST", "/console/data/topics", (call, _) -> Json.response(settings.create(Json.body(call))))
+                .on("GET", TOPIC, (_, path) -> Json.response(topics.get(path.getFirst())))
+                .on("DELETE", TOPIC, (_, path) -> Json.response(settings.delete(path.getFirst())))
+                .on("POST", TOPIC + "/partitions", (call, path) -> Json.response(settings.addPartitions(path.getFirst(), Json.body(call))))
+                .on("GET", TOPIC + "/config", (_, path) -> Json.response(settings.describe(path.getFirst())))
+                .on("PUT", TOPIC + "/config", (call, path) -> Json.response(settings.change(path.getFirst(), Json.body(call))))
+                .on("GET", TOPIC + "/records", (call, path) -> Json.response(records.read(path.getFirst(), call)))
                 // With the converters that somebody chose: their settings may have passwords, which do not belong into an address.
-                .on("POST", TOPIC + "/records", (call, path) -> Json.answer(records.read(path.getFirst(), call)))
-                .on("POST", TOPIC + "/export", (call, path) -> Json.answer(export.next(path.getFirst(), call)))
-                .on("GET", RECORD, (_, path) -> Json.answer(RecordJson.of(stored.at(path))))
-                .on("GET", RECORD + "/key", (_, path) -> StoredRecords.download(stored.at(path), Part.KEY))
-                .on("GET", RECORD + "/value", (_, path) -> StoredRecords.download(stored.at(path), Part.VALUE))
-                .on("POST", RECORD + "/copies", (call, path) -> Json.answer(stored.resend(stored.at(path), Json.body(call))))
-                .on("POST", TOPIC + "/written", (call, path) -> Json.answer(records.written(path.getFirst(), call)))
-                .on("POST", TOPIC + "/writings", (call, path) -> Json.answer(records.writings(path.getFirst(), call)))
-                .on("POST", TOPIC + "/readings", (call, path) -> Json.answer(converters.read(path.getFirst(), Json.body(call))))
-                .on("GET", "/console/data/converters", (_, _) -> Json.answer(converters.names()))
-                .on("GET", "/console/data/groups", (_, _) -> Json.answer(groups.all()))
-                .on("GET", GROUP, (_, path) -> Json.answer(groups.one(path.getFirst())))
-                .on("DELETE", GROUP, (_, path) -> Json.answer(reset.delete(path.getFirst())))
-                .on("POST", GROUP + "/offsets", (call, path) -> Json.answer(reset.apply(path.getFirst(), Json.body(call))))
-                .on("GET", ACLS, (_, _) -> Json.answer(acls.all()))
-                .on("POST", ACLS, (call, _) -> Json.answer(acls.create(Json.body(call))))
-                .on("DELETE", ACLS, (call, _) -> Json.answer(acls.delete(call)))
-                .on("GET", "/console/data/node", (_, _) -> Json.answer(figures.now()))
-                .on("POST", "/console/data/plugins", (call, _) -> Json.answer(plugins.deliver(Json.body(call))));
+                .on("POST", TOPIC + "/records", (call, path) -> Json.response(records.read(path.getFirst(), call)))
+                .on("POST", TOPIC + "/export", (call, path) -> Json.response(export.next(path.getFirst(), call)))
+                .on("GET", RECORD, (_, path) -> Json.response(RecordJson.of(stored.get(path))))
+                .on("GET", RECORD + "/key", (_, path) -> StoredRecords.download(stored.get(path), Part.KEY))
+                .on("GET", RECORD + "/value", (_, path) -> StoredRecords.download(stored.get(path), Part.VALUE))
+                .on("POST", RECORD + "/copies", (call, path) -> Json.response(stored.resend(stored.get(path), Json.body(call))))
+                .on("POST", TOPIC + "/written", (call, path) -> Json.response(records.serializeOne(path.getFirst(), call)))
+                .on("POST", TOPIC + "/writings", (call, path) -> Json.response(records.serializeAll(path.getFirst(), call)))
+                .on("POST", TOPIC + "/readings", (call, path) -> Json.response(converters.read(path.getFirst(), Json.body(call))))
+                .on("GET", "/console/data/converters", (_, _) -> Json.response(converters.names()))
+                .on("GET", "/console/data/groups", (_, _) -> Json.response(groups.list()))
+                .on("GET", GROUP, (_, path) -> Json.response(groups.get(path.getFirst())))
+                .on("DELETE", GROUP, (_, path) -> Json.response(reset.delete(path.getFirst())))
+                .on("POST", GROUP + "/offsets", (call, path) -> Json.response(reset.apply(path.getFirst(), Json.body(call))))
+                .on("GET", ACLS, (_, _) -> Json.response(acls.all()))
+                .on("POST", ACLS, (call, _) -> Json.response(acls.create(Json.body(call))))
+                .on("DELETE", ACLS, (call, _) -> Json.response(acls.delete(call)))
+                .on("GET", "/console/data/node", (_, _) -> Json.response(metrics.snapshot()))
+                .on("POST", "/console/data/plugins", (call, _) -> Json.response(plugins.install(Json.body(call))));
     }
 
     @Override
@@ -86,18 +86,18 @@ public final class PageData implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) throws Exception {
         try {
-            return routes.answer(call);
-        } catch (ApiException refused) {
-            throw new HttpError(status(refused), refused.getMessage());
-        } catch (IllegalStateException closed) {
+            return routes.dispatch(call);
+        } catch (ApiException e) {
+            throw new HttpError(status(e), e.getMessage());
+        } catch (IllegalStateException e) {
             // A client that is closed under a request, because the node stops.
             clients.broker();
-            throw closed;
+            throw e;
         }
     }
 
-    private static int status(ApiException refused) {
-        return switch (refused) {
+    private static int status(ApiException e) {
+        return switch (e) {
             case UnknownTopicOrPartitionException _, GroupIdNotFoundException _ -> 404;
             case GroupNotEmptyException _, UnknownMemberIdException _, TopicExistsException _, SecurityDisabledException _ -> 409;
             case AuthorizationException _ -> 403;

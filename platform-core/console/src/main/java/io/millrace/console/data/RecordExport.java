@@ -38,37 +38,37 @@ final class RecordExport {
         RecordQuery query = new RecordQuery(topic, call);
         RecordSearch search = new RecordSearch(converters, topic, call, Json.body(call));
         List<TopicPartition> partitions = query.partitions(clients);
-        return clients.read(reader -> {
-            reader.assign(partitions);
-            Map<TopicPartition, Long> begins = reader.beginningOffsets(partitions);
-            Map<TopicPartition, Long> ends = reader.endOffsets(partitions);
-            Map<TopicPartition, Long> from = query.has("after") ? query.cursor("after", begins, begins, ends)
-                    : query.starts(reader, call.parameter("from").orElse("oldest"), begins, ends);
+        return clients.read(consumer -> {
+            consumer.assign(partitions);
+            Map<TopicPartition, Long> startOffsets = consumer.beginningOffsets(partitions);
+            Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
+            Map<TopicPartition, Long> from = query.has("after") ? query.cursor("after", startOffsets, startOffsets, endOffsets)
+                    : query.starts(consumer, call.parameter("from").orElse("oldest"), startOffsets, endOffsets);
             // Nothing is read of a partition that the cursor does not name.
-            Map<TopicPartition, Long> until = query.has("until") ? query.cursor("until", begins, begins, ends) : ends;
-            return chunk(reader, search, from, until, CHUNK_CHARS, System.nanoTime() + CHUNK_TIME.toNanos());
+            Map<TopicPartition, Long> until = query.has("until") ? query.cursor("until", startOffsets, startOffsets, endOffsets) : endOffsets;
+            return chunk(consumer, search, from, until, CHUNK_CHARS, System.nanoTime() + CHUNK_TIME.toNanos());
         });
     }
 
     /**
-     * @param chars    the chunk ends with the line that reaches this length
+     * @param maxChars    the chunk ends with the line that reaches this length
      * @param deadline by {@link System#nanoTime}
      */
-    static ObjectNode chunk(Consumer<byte[], byte[]> reader, Scan.Selection selection, Map<TopicPartition, Long> from, Map<TopicPartition, Long> until, int chars,
+    static ObjectNode chunk(Consumer<byte[], byte[]> consumer, Scan.Selection selection, Map<TopicPartition, Long> from, Map<TopicPartition, Long> until, int maxChars,
             long deadline) throws InterruptedException {
         Map<TopicPartition, Long> next = new HashMap<>(from);
         List<TopicPartition> unread = unread(next, until);
-        reader.assign(unread);
-        unread.forEach(partition -> reader.seek(partition, from.get(partition)));
+        consumer.assign(unread);
+        unread.forEach(partition -> consumer.seek(partition, from.get(partition)));
         StringBuilder lines = new StringBuilder();
         int count = 0;
-        while (!unread.isEmpty() && lines.length() < chars && System.nanoTime() < deadline) {
-            ConsumerRecords<byte[], byte[]> polled = reader.poll(POLL);
+        while (!unread.isEmpty() && lines.length() < maxChars && System.nanoTime() < deadline) {
+            ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
             for (TopicPartition partition : unread) {
                 long end = until.get(partition);
-                next.put(partition, Math.min(reader.position(partition), end));
-                for (ConsumerRecord<byte[], byte[]> record : selection.of(polled.records(partition).stream().filter(one -> one.offset() < end).toList())) {
-                    if (lines.length() >= chars) {
+                next.put(partition, Math.min(consumer.position(partition), end));
+                for (ConsumerRecord<byte[], byte[]> record : selection.filter(polled.records(partition).stream().filter(candidate -> candidate.offset() < end).toList())) {
+                    if (lines.length() >= maxChars) {
                         next.put(partition, record.offset());
                         break;
                     }
@@ -76,7 +76,7 @@ final class RecordExport {
                     count++;
                 }
                 if (next.get(partition) >= end) {
-                    reader.pause(List.of(partition));
+                    consumer.pause(List.of(partition));
                 }
             }
             unread = unread(next, until);

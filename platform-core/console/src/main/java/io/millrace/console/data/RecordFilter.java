@@ -36,8 +36,8 @@ final class RecordFilter {
         this.keyNumber = number(key);
         this.spansTokens = text.contains("\":");
         this.texts = text.isEmpty() ? List.of() : Stream.of(text, spansTokens ? JsonText.compact(text) : text)
-                .flatMap(one -> Stream.of(one, Normalizer.normalize(one, Normalizer.Form.NFC), Normalizer.normalize(one, Normalizer.Form.NFD)))
-                .map(RecordFilter::folded).distinct().toList();
+                .flatMap(variant -> Stream.of(variant, Normalizer.normalize(variant, Normalizer.Form.NFC), Normalizer.normalize(variant, Normalizer.Form.NFD)))
+                .map(RecordFilter::foldCase).distinct().toList();
     }
 
     private static Long number(String text) {
@@ -104,7 +104,7 @@ final class RecordFilter {
     private boolean containsAtAnyDepth(String stored) {
         String level = stored;
         for (int depth = 0; depth <= MAX_ESCAPE_DEPTH; depth++) {
-            String folded = folded(level);
+            String folded = foldCase(level);
             if (texts.stream().anyMatch(folded::contains)) {
                 return true;
             }
@@ -118,7 +118,7 @@ final class RecordFilter {
     }
 
     /** Upper case, because lower case depends on a letter's position in Greek. Two capitals have no round trip and are replaced first. */
-    private static String folded(String text) {
+    private static String foldCase(String text) {
         return text.replace('İ', 'I').replace('ẞ', 'ß').toUpperCase(Locale.ROOT);
     }
 }

@@ -35,19 +35,19 @@ record RecordQuery(String topic, HttpCall call) {
     }
 
     /** @param from oldest, offset or time */
-    Map<TopicPartition, Long> starts(Consumer<byte[], byte[]> reader, String from, Map<TopicPartition, Long> begins, Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Long> starts(Consumer<byte[], byte[]> consumer, String from, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
         Map<TopicPartition, Long> starts = new HashMap<>();
         switch (from) {
-            case "oldest" -> starts.putAll(begins);
+            case "oldest" -> starts.putAll(startOffsets);
             case "offset" -> {
                 long offset = number("value", 0);
-                begins.forEach((partition, begin) -> starts.put(partition, Math.clamp(offset, begin, Math.max(begin, ends.get(partition)))));
+                startOffsets.forEach((partition, begin) -> starts.put(partition, Math.clamp(offset, begin, Math.max(begin, endOffsets.get(partition)))));
             }
             case "time" -> {
-                Map<TopicPartition, Long> asked = new HashMap<>();
-                begins.keySet().forEach(partition -> asked.put(partition, Math.max(0, number("value", 0))));
-                Map<TopicPartition, OffsetAndTimestamp> found = reader.offsetsForTimes(asked);
-                ends.forEach((partition, end) -> starts.put(partition, found.get(partition) == null ? end : found.get(partition).offset()));
+                Map<TopicPartition, Long> timestamps = new HashMap<>();
+                startOffsets.keySet().forEach(partition -> timestamps.put(partition, Math.max(0, number("value", 0))));
+                Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(timestamps);
+                endOffsets.forEach((partition, end) -> starts.put(partition, found.get(partition) == null ? end : found.get(partition).offset()));
             }
             default -> throw new HttpError(422, "from must be newest, oldest, offset or time, not " + from);
         }
@@ -72,7 +72,7 @@ record RecordQuery(String topic, HttpCall call) {
      *
      * @param otherwise for the partitions that it does not name
      */
-    Map<TopicPartition, Long> cursor(String name, Map<TopicPartition, Long> otherwise, Map<TopicPartition, Long> begins, Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Long> cursor(String name, Map<TopicPartition, Long> otherwise, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
         String text = call.parameter(name).orElse("");
         Map<TopicPartition, Long> offsets = new HashMap<>(otherwise);
         try {
@@ -83,7 +83,7 @@ record RecordQuery(String topic, HttpCall call) {
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException _) {
             throw new HttpError(422, name + " must be PARTITION:OFFSET,..., not '" + text + "'");
         }
-        offsets.replaceAll((partition, offset) -> Math.max(begins.get(partition), Math.min(offset, ends.get(partition))));
+        offsets.replaceAll((partition, offset) -> Math.max(startOffsets.get(partition), Math.min(offset, endOffsets.get(partition))));
         return offsets;
     }
 

@@ -31,7 +31,7 @@ final class RecordSearch implements Scan.Selection {
     }
 
     @Override
-    public List<ConsumerRecord<byte[], byte[]>> of(List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException {
+    public List<ConsumerRecord<byte[], byte[]>> filter(List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException {
         if (records.isEmpty() || (!filter.hasKey() && !filter.hasText())) {
             return records;
         }

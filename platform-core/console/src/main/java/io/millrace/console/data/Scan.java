@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 final class Scan {
 
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final long LARGEST_STRETCH = 200_000;
+    private static final long MAX_WINDOW = 200_000;
 
     /** Which records are wanted. */
     interface Selection {
@@ -26,116 +26,116 @@ final class Scan {
         Selection ALL = records -> records;
 
         /** @return some of them, in the same order */
-        List<ConsumerRecord<byte[], byte[]>> of(List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException;
+        List<ConsumerRecord<byte[], byte[]>> filter(List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException;
     }
 
-    private final Consumer<byte[], byte[]> reader;
+    private final Consumer<byte[], byte[]> consumer;
     private final Selection selection;
     private final int limit;
-    private final Map<TopicPartition, Long> begins;
-    private final Map<TopicPartition, Long> ends;
+    private final Map<TopicPartition, Long> startOffsets;
+    private final Map<TopicPartition, Long> endOffsets;
     private final long deadline;
     /** Those let through, by offset. */
-    private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> passed = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
+    private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> matches = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
     private List<ConsumerRecord<byte[], byte[]>> page = List.of();
     private Map<TopicPartition, Long> low = Map.of();
     private Map<TopicPartition, Long> high = Map.of();
     private long searched;
 
     /** @param deadline by {@link System#nanoTime} */
-    Scan(Consumer<byte[], byte[]> reader, Selection selection, int limit, Map<TopicPartition, Long> begins, Map<TopicPartition, Long> ends, long deadline) {
-        this.reader = reader;
+    Scan(Consumer<byte[], byte[]> consumer, Selection selection, int limit, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets, long deadline) {
+        this.consumer = consumer;
         this.selection = selection;
         this.limit = limit;
-        this.begins = begins;
-        this.ends = ends;
+        this.startOffsets = startOffsets;
+        this.endOffsets = endOffsets;
         this.deadline = deadline;
-        begins.keySet().forEach(partition -> passed.put(partition, new ArrayList<>()));
+        startOffsets.keySet().forEach(partition -> matches.put(partition, new ArrayList<>()));
     }
 
     /** The newest before these places. */
     void backwards(Map<TopicPartition, Long> from) throws InterruptedException {
         low = new HashMap<>(from);
         high = new HashMap<>(from);
-        for (long stretch = first(); isWanting() && hasOlder(); stretch = longer(stretch)) {
+        for (long window = initialWindow(); needsMore() && hasOlder(); window = nextWindow(window)) {
             Map<TopicPartition, Long> lower = new HashMap<>();
-            for (Map.Entry<TopicPartition, Long> at : low.entrySet()) {
-                lower.put(at.getKey(), Math.max(Math.min(begins.get(at.getKey()), at.getValue()), at.getValue() - stretch));
+            for (Map.Entry<TopicPartition, Long> entry : low.entrySet()) {
+                lower.put(entry.getKey(), Math.max(Math.min(startOffsets.get(entry.getKey()), entry.getValue()), entry.getValue() - window));
             }
             Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> found = read(lower, low, List::removeFirst);
             if (found == null) {
                 break;
             }
-            found.forEach((partition, records) -> passed.get(partition).addAll(0, records));
+            found.forEach((partition, records) -> matches.get(partition).addAll(0, records));
             low = lower;
         }
         page = pick(List::getLast, Comparator.comparingLong(ConsumerRecord::timestamp));
-        passed.forEach((partition, left) -> low.merge(partition, left.isEmpty() ? 0 : left.getLast().offset() + 1, Math::max));
+        matches.forEach((partition, remaining) -> low.merge(partition, remaining.isEmpty() ? 0 : remaining.getLast().offset() + 1, Math::max));
     }
 
     /** The oldest from these places on; if there is none yet, those that come in this time. */
     void forwards(Map<TopicPartition, Long> from, Duration wait) throws InterruptedException {
         low = new HashMap<>(from);
         high = new HashMap<>(from);
-        for (long stretch = first(); isWanting() && hasNewer(); stretch = longer(stretch)) {
+        for (long window = initialWindow(); needsMore() && hasNewer(); window = nextWindow(window)) {
             Map<TopicPartition, Long> higher = new HashMap<>();
-            for (Map.Entry<TopicPartition, Long> at : high.entrySet()) {
-                higher.put(at.getKey(), Math.min(Math.max(ends.get(at.getKey()), at.getValue()), at.getValue() + stretch));
+            for (Map.Entry<TopicPartition, Long> entry : high.entrySet()) {
+                higher.put(entry.getKey(), Math.min(Math.max(endOffsets.get(entry.getKey()), entry.getValue()), entry.getValue() + window));
             }
             Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> found = read(high, higher, List::removeLast);
             if (found == null) {
                 break;
             }
-            found.forEach((partition, records) -> passed.get(partition).addAll(records));
+            found.forEach((partition, records) -> matches.get(partition).addAll(records));
             high = higher;
         }
         if (searched == 0 && !wait.isZero()) {
             await(wait);
         }
         page = pick(List::getFirst, Comparator.comparingLong((ConsumerRecord<byte[], byte[]> record) -> record.timestamp()).reversed()).reversed();
-        passed.forEach((partition, left) -> high.merge(partition, left.isEmpty() ? Long.MAX_VALUE : left.getFirst().offset(), Math::min));
+        matches.forEach((partition, remaining) -> high.merge(partition, remaining.isEmpty() ? Long.MAX_VALUE : remaining.getFirst().offset(), Math::min));
     }
 
-    private long first() {
+    private long initialWindow() {
         // Ends of transactions have offsets, too.
         return 2L * limit + 16;
     }
 
-    private static long longer(long stretch) {
-        return Math.min(stretch * 4, LARGEST_STRETCH);
+    private static long nextWindow(long window) {
+        return Math.min(window * 4, MAX_WINDOW);
     }
 
-    private boolean isWanting() {
-        return passed.values().stream().mapToInt(List::size).sum() < limit && System.nanoTime() < deadline;
+    private boolean needsMore() {
+        return matches.values().stream().mapToInt(List::size).sum() < limit && System.nanoTime() < deadline;
     }
 
     /**
      * @param surplus removes a record from the end that a page would come to last; one more than a page is kept, which tells where the next page begins
      * @return null if the time was over before all was read
      */
-    private Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> read(Map<TopicPartition, Long> from, Map<TopicPartition, Long> to, End surplus)
+    private Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> read(Map<TopicPartition, Long> from, Map<TopicPartition, Long> to, ListEnd surplus)
             throws InterruptedException {
-        List<TopicPartition> open = new ArrayList<>(from.keySet().stream().filter(partition -> from.get(partition) < to.get(partition)).toList());
+        List<TopicPartition> pending = new ArrayList<>(from.keySet().stream().filter(partition -> from.get(partition) < to.get(partition)).toList());
         Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> found = new HashMap<>();
-        reader.assign(open);
+        consumer.assign(pending);
         // A partition that stays assigned stays paused.
-        reader.resume(open);
-        open.forEach(partition -> reader.seek(partition, from.get(partition)));
-        while (!open.isEmpty()) {
+        consumer.resume(pending);
+        pending.forEach(partition -> consumer.seek(partition, from.get(partition)));
+        while (!pending.isEmpty()) {
             if (System.nanoTime() > deadline) {
                 return null;
             }
-            for (ConsumerRecord<byte[], byte[]> record : select(reader.poll(POLL), to)) {
+            for (ConsumerRecord<byte[], byte[]> record : select(consumer.poll(POLL), to)) {
                 List<ConsumerRecord<byte[], byte[]>> records = found.computeIfAbsent(partitionOf(record), _ -> new ArrayList<>());
                 records.add(record);
                 if (records.size() > limit + 1) {
                     surplus.of(records);
                 }
             }
-            for (TopicPartition partition : List.copyOf(open)) {
-                if (reader.position(partition) >= to.get(partition)) {
-                    reader.pause(List.of(partition));
-                    open.remove(partition);
+            for (TopicPartition partition : List.copyOf(pending)) {
+                if (consumer.position(partition) >= to.get(partition)) {
+                    consumer.pause(List.of(partition));
+                    pending.remove(partition);
                 }
             }
         }
@@ -143,11 +143,11 @@ final class Scan {
     }
 
     private void await(Duration wait) throws InterruptedException {
-        reader.assign(high.keySet());
-        reader.resume(high.keySet());
-        high.forEach(reader::seek);
-        select(reader.poll(wait), Map.of()).forEach(record -> passed.get(partitionOf(record)).add(record));
-        high.replaceAll((partition, _) -> reader.position(partition));
+        consumer.assign(high.keySet());
+        consumer.resume(high.keySet());
+        high.forEach(consumer::seek);
+        select(consumer.poll(wait), Map.of()).forEach(record -> matches.get(partitionOf(record)).add(record));
+        high.replaceAll((partition, _) -> consumer.position(partition));
     }
 
     /** @param to the first offsets that are not to be looked at; a partition without one has no bound */
@@ -159,22 +159,22 @@ final class Scan {
             }
         }
         searched += within.size();
-        return selection.of(within);
+        return selection.filter(within);
     }
 
     private static TopicPartition partitionOf(ConsumerRecord<byte[], byte[]> record) {
         return new TopicPartition(record.topic(), record.partition());
     }
 
-    private interface End {
+    private interface ListEnd {
         ConsumerRecord<byte[], byte[]> of(List<ConsumerRecord<byte[], byte[]>> records);
     }
 
     /** Always the first in order among the ends of all partitions, so that what is left of each is one stretch. */
-    private List<ConsumerRecord<byte[], byte[]>> pick(End end, Comparator<ConsumerRecord<byte[], byte[]>> order) {
+    private List<ConsumerRecord<byte[], byte[]>> pick(ListEnd end, Comparator<ConsumerRecord<byte[], byte[]>> order) {
         List<ConsumerRecord<byte[], byte[]>> picked = new ArrayList<>();
         while (picked.size() < limit) {
-            var next = passed.values().stream().filter(records -> !records.isEmpty()).max((a, b) -> order.compare(end.of(a), end.of(b)));
+            var next = matches.values().stream().filter(records -> !records.isEmpty()).max((a, b) -> order.compare(end.of(a), end.of(b)));
             if (next.isEmpty()) {
                 break;
             }
@@ -204,10 +204,10 @@ final class Scan {
     }
 
     boolean hasOlder() {
-        return low.entrySet().stream().anyMatch(at -> at.getValue() > begins.get(at.getKey()));
+        return low.entrySet().stream().anyMatch(entry -> entry.getValue() > startOffsets.get(entry.getKey()));
     }
 
     boolean hasNewer() {
-        return high.entrySet().stream().anyMatch(at -> at.getValue() < ends.get(at.getKey()));
+        return high.entrySet().stream().anyMatch(entry -> entry.getValue() < endOffsets.get(entry.getKey()));
     }
 }

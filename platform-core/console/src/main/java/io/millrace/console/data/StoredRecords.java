@@ -36,10 +36,10 @@ final class StoredRecords {
      * @param path topic, partition and offset
      * @throws HttpError if no committed record has that offset
      */
-    ConsumerRecord<byte[], byte[]> at(List<String> path) throws Exception {
+    ConsumerRecord<byte[], byte[]> get(List<String> path) throws Exception {
         long offset = number("offset", path.get(2));
         TopicPartition partition = RecordQuery.partitions(clients, path.getFirst(), number("partition", path.get(1))).getFirst();
-        return clients.read(reader -> fetch(reader, partition, offset));
+        return clients.read(consumer -> fetch(consumer, partition, offset));
     }
 
     private static long number(String name, String text) {
@@ -49,22 +49,22 @@ final class StoredRecords {
         return Long.parseLong(text);
     }
 
-    private static ConsumerRecord<byte[], byte[]> fetch(Consumer<byte[], byte[]> reader, TopicPartition partition, long offset) {
+    private static ConsumerRecord<byte[], byte[]> fetch(Consumer<byte[], byte[]> consumer, TopicPartition partition, long offset) {
         List<TopicPartition> partitions = List.of(partition);
-        reader.assign(partitions);
+        consumer.assign(partitions);
         String missing = "there is no record at offset " + offset + " of partition " + partition.partition() + " of " + partition.topic();
-        long begin = reader.beginningOffsets(partitions).get(partition);
-        long end = reader.endOffsets(partitions).get(partition);
+        long begin = consumer.beginningOffsets(partitions).get(partition);
+        long end = consumer.endOffsets(partitions).get(partition);
         if (offset < begin || offset >= end) {
             throw new HttpError(404, missing + (offset < begin ? ": it was deleted, and the partition begins at " + begin : ": the partition ends before " + end));
         }
-        reader.seek(partition, offset);
+        consumer.seek(partition, offset);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (reader.position(partition) <= offset) {
+        while (consumer.position(partition) <= offset) {
             if (System.nanoTime() > deadline) {
                 throw new HttpError(503, "the leader of " + partition + " did not return the record within " + TIMEOUT.toSeconds() + " s; try again");
             }
-            for (ConsumerRecord<byte[], byte[]> record : reader.poll(POLL)) {
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
                 if (record.offset() == offset) {
                     return record;
                 }
@@ -88,27 +88,27 @@ final class StoredRecords {
     /**
      * Produces the same key, value and headers with a new timestamp: with the old one, retention could delete the copy at once.
      *
-     * @param asked topic, which must exist, and partition; without one the key decides
+     * @param request topic, which must exist, and partition; without one the key decides
      */
-    ObjectNode resend(ConsumerRecord<byte[], byte[]> record, ObjectNode asked) throws InterruptedException {
-        Fields.only(asked, "topic", "partition");
-        String topic = Json.text(asked, "topic");
-        Integer partition = Fields.number(asked, "partition", Integer.MAX_VALUE).orElse(null);
+    ObjectNode resend(ConsumerRecord<byte[], byte[]> record, ObjectNode request) throws InterruptedException {
+        Fields.rejectUnknown(request, "topic", "partition");
+        String topic = Json.text(request, "topic");
+        Integer partition = Fields.number(request, "partition", Integer.MAX_VALUE).orElse(null);
         // The producer would create a misspelled topic, and wait for a partition that does not exist.
         topics.requireUserTopic(topic, "be written to");
         if (partition != null) {
             RecordQuery.partitions(clients, topic, partition);
         }
         try {
-            RecordMetadata sent = clients.sendAlone(new ProducerRecord<>(topic, partition, record.key(), record.value(), record.headers()));
+            RecordMetadata sent = clients.sendUnbatched(new ProducerRecord<>(topic, partition, record.key(), record.value(), record.headers()));
             return Json.object().put("topic", topic).put("partition", sent.partition()).put("offset", sent.offset());
-        } catch (KafkaException failed) {
-            for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
-                if (cause instanceof ApiException refused) {
-                    throw refused;
+        } catch (KafkaException e) {
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                if (cause instanceof ApiException apiException) {
+                    throw apiException;
                 }
             }
-            throw new HttpError(500, "the record was not sent: " + failed.getMessage());
+            throw new HttpError(500, "the record was not sent: " + e.getMessage());
         }
     }
 }

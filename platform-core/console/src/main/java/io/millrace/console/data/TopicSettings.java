@@ -34,41 +34,41 @@ final class TopicSettings {
         this.topics = topics;
     }
 
-    /** @param asked name, partitions and replicas (none for the node's default), config */
-    ObjectNode create(ObjectNode asked) throws InterruptedException {
-        Fields.only(asked, "name", "partitions", "replicas", "config");
-        Optional<Integer> partitions = Fields.number(asked, "partitions", Integer.MAX_VALUE);
-        Optional<Short> replicas = Fields.number(asked, "replicas", Short.MAX_VALUE).map(Integer::shortValue);
+    /** @param request name, partitions and replicas (none for the node's default), config */
+    ObjectNode create(ObjectNode request) throws InterruptedException {
+        Fields.rejectUnknown(request, "name", "partitions", "replicas", "config");
+        Optional<Integer> partitions = Fields.number(request, "partitions", Integer.MAX_VALUE);
+        Optional<Short> replicas = Fields.number(request, "replicas", Short.MAX_VALUE).map(Integer::shortValue);
         Map<String, String> config = new HashMap<>();
-        asked.path("config").properties().forEach(setting -> config.put(setting.getKey(), setting.getValue().asText()));
-        KafkaClients.got(clients.admin().createTopics(List.of(new NewTopic(Json.text(asked, "name"), partitions, replicas).configs(config))).all());
+        request.path("config").properties().forEach(setting -> config.put(setting.getKey(), setting.getValue().asText()));
+        KafkaClients.await(clients.admin().createTopics(List.of(new NewTopic(Json.text(request, "name"), partitions, replicas).configs(config))).all());
         return PageData.done();
     }
 
-    /** @param asked total: how many partitions the topic is to have */
-    ObjectNode addPartitions(String topic, ObjectNode asked) throws InterruptedException {
-        Fields.only(asked, "total");
-        int total = Fields.number(asked, "total", Integer.MAX_VALUE).orElseThrow(() -> new HttpError(422, "total must be given: the new number of partitions"));
+    /** @param request total: how many partitions the topic is to have */
+    ObjectNode addPartitions(String topic, ObjectNode request) throws InterruptedException {
+        Fields.rejectUnknown(request, "total");
+        int total = Fields.number(request, "total", Integer.MAX_VALUE).orElseThrow(() -> new HttpError(422, "total must be given: the new number of partitions"));
         topics.requireUserTopic(topic, "get more partitions");
-        KafkaClients.got(clients.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(total))).all());
+        KafkaClients.await(clients.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(total))).all());
         return PageData.done();
     }
 
     ObjectNode delete(String topic) throws InterruptedException {
         topics.requireUserTopic(topic, "be deleted");
-        KafkaClients.got(clients.admin().deleteTopics(List.of(topic)).all());
+        KafkaClients.await(clients.admin().deleteTopics(List.of(topic)).all());
         return PageData.done();
     }
 
-    ObjectNode of(String topic) throws InterruptedException {
+    ObjectNode describe(String topic) throws InterruptedException {
         ConfigResource resource = new ConfigResource(Type.TOPIC, topic);
-        ObjectNode answer = Json.object();
-        ArrayNode settings = answer.putArray("settings");
-        KafkaClients.got(clients.admin().describeConfigs(List.of(resource), new DescribeConfigsOptions().includeDocumentation(true)).all()).get(resource).entries()
+        ObjectNode response = Json.object();
+        ArrayNode settings = response.putArray("settings");
+        KafkaClients.await(clients.admin().describeConfigs(List.of(resource), new DescribeConfigsOptions().includeDocumentation(true)).all()).get(resource).entries()
                 .stream().sorted((a, b) -> a.name().compareTo(b.name())).forEach(entry -> settings.addObject().put("name", entry.name())
                         .put("value", entry.isSensitive() ? null : entry.value()).put("changed", entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                         .put("fixed", entry.isReadOnly() || isUnsupported(entry)).put("documentation", entry.documentation()));
-        return answer;
+        return response;
     }
 
     /** The built-in broker lists all of Kafka's settings as Kafka does, writable, and says in the documentation which ones it does not support. */
@@ -90,7 +90,7 @@ final class TopicSettings {
             }
             operations.add(new AlterConfigOp(new ConfigEntry(change.getKey(), value.isNull() ? "" : value.asText()), value.isNull() ? OpType.DELETE : OpType.SET));
         }
-        KafkaClients.got(clients.admin().incrementalAlterConfigs(Map.of(new ConfigResource(Type.TOPIC, topic), operations)).all());
+        KafkaClients.await(clients.admin().incrementalAlterConfigs(Map.of(new ConfigResource(Type.TOPIC, topic), operations)).all());
         return PageData.done();
     }
 }

@@ -28,18 +28,18 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /** All topics with what is in them. However many pages are open, the broker is asked once a second at most. Thread-safe. */
 final class Topics {
 
-    private static final long FRESH_NANOS = 1_000_000_000L;
+    private static final long CACHE_TTL_NANOS = 1_000_000_000L;
 
-    /** @param ends of the partitions that have a leader */
-    record Snapshot(Collection<TopicDescription> topics, Map<TopicPartition, Long> begins, Map<TopicPartition, Long> ends) {}
+    /** @param endOffsets of the partitions that have a leader */
+    record Snapshot(Collection<TopicDescription> topics, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {}
 
     private final KafkaClients clients;
     private final Disks disks;
     private final Traffic traffic;
     private Snapshot snapshot;
-    private long at;
+    private long refreshedAt;
     /** Names that somebody asked for and no topic had. */
-    private Set<String> gone = Set.of();
+    private Set<String> knownMissing = Set.of();
 
     Topics(KafkaClients clients, Disks disks, Traffic traffic) {
         this.clients = clients;
@@ -47,35 +47,35 @@ final class Topics {
         this.traffic = traffic;
     }
 
-    synchronized Snapshot now() throws InterruptedException {
-        if (snapshot == null || System.nanoTime() - at > FRESH_NANOS) {
-            lookAgain();
+    synchronized Snapshot snapshot() throws InterruptedException {
+        if (snapshot == null || System.nanoTime() - refreshedAt > CACHE_TTL_NANOS) {
+            refresh();
         }
         return snapshot;
     }
 
-    /** As {@link #now}, and a topic of these that is not in it does not exist: one that was made just before is. */
-    synchronized Snapshot now(Set<String> names) throws InterruptedException {
-        if (!gone.containsAll(missing(names))) {
-            lookAgain();
-            gone = missing(names);
+    /** As {@link #snapshot}, and a topic of these that is not in it does not exist: one that was made just before is. */
+    synchronized Snapshot snapshot(Set<String> names) throws InterruptedException {
+        if (!knownMissing.containsAll(missing(names))) {
+            refresh();
+            knownMissing = missing(names);
         }
         return snapshot;
     }
 
     private Set<String> missing(Set<String> names) throws InterruptedException {
         Set<String> missing = new HashSet<>(names);
-        now().topics().forEach(topic -> missing.remove(topic.name()));
+        snapshot().topics().forEach(topic -> missing.remove(topic.name()));
         return missing;
     }
 
-    private void lookAgain() throws InterruptedException {
+    private void refresh() throws InterruptedException {
         Admin admin = clients.admin();
-        Collection<String> names = KafkaClients.got(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        Collection<String> names = KafkaClients.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         List<TopicDescription> found = new ArrayList<>();
         for (var topic : admin.describeTopics(names).topicNameValues().entrySet()) {
             try {
-                found.add(KafkaClients.got(topic.getValue()));
+                found.add(KafkaClients.await(topic.getValue()));
             } catch (UnknownTopicOrPartitionException | AuthorizationException _) {
                 // Deleted or denied since it was listed.
             } catch (ApiException _) {
@@ -83,36 +83,36 @@ final class Topics {
                 found.add(new TopicDescription(topic.getKey(), false, List.of()));
             }
         }
-        snapshot = look(admin, found);
-        at = System.nanoTime();
+        snapshot = fetchOffsets(admin, found);
+        refreshedAt = System.nanoTime();
     }
 
     /** @throws HttpError if there is no such topic */
     static TopicDescription describe(Admin admin, String name) throws InterruptedException {
         try {
-            return KafkaClients.got(admin.describeTopics(List.of(name)).topicNameValues().get(name));
+            return KafkaClients.await(admin.describeTopics(List.of(name)).topicNameValues().get(name));
         } catch (UnknownTopicOrPartitionException _) {
             throw new HttpError(404, "there is no topic " + name);
         }
     }
 
-    private static Snapshot look(Admin admin, List<TopicDescription> found) throws InterruptedException {
-        List<TopicPartition> led = found.stream().flatMap(topic -> topic.partitions().stream()
+    private static Snapshot fetchOffsets(Admin admin, List<TopicDescription> found) throws InterruptedException {
+        List<TopicPartition> online = found.stream().flatMap(topic -> topic.partitions().stream()
                 .filter(partition -> partition.leader() != null && !partition.leader().isEmpty())
                 .map(partition -> new TopicPartition(topic.name(), partition.partition()))).toList();
-        return new Snapshot(found.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList(), offsets(admin, led, OffsetSpec.earliest()),
-                offsets(admin, led, OffsetSpec.latest()));
+        return new Snapshot(found.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList(), offsets(admin, online, OffsetSpec.earliest()),
+                offsets(admin, online, OffsetSpec.latest()));
     }
 
     static Map<TopicPartition, Long> offsets(Admin admin, Collection<TopicPartition> partitions, OffsetSpec spec) throws InterruptedException {
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, spec));
-        ListOffsetsResult answer = admin.listOffsets(asked);
+        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+        partitions.forEach(partition -> request.put(partition, spec));
+        ListOffsetsResult response = admin.listOffsets(request);
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (TopicPartition partition : partitions) {
             try {
-                offsets.put(partition, answer.partitionResult(partition).get().offset());
-            } catch (ExecutionException movedOrDeleted) {
+                offsets.put(partition, response.partitionResult(partition).get().offset());
+            } catch (ExecutionException e) {
                 // The next look has it, or nobody.
                 continue;
             }
@@ -121,32 +121,32 @@ final class Topics {
     }
 
     /** By topic, and a counter whose rise is the topic's traffic: of records as they came, or in a cluster of offsets, which ends of transactions have, too. */
-    ObjectNode all() throws InterruptedException {
-        Snapshot now = now();
-        Map<String, Long> in = traffic.recordsIn();
+    ObjectNode list() throws InterruptedException {
+        Snapshot current = snapshot();
+        Map<String, Long> recordsIn = traffic.recordsIn();
         Disks.Usage usage = disks.usage();
-        ObjectNode answer = Json.object().put("now_ms", System.currentTimeMillis()).put("cluster", clients.broker().clusterId());
-        ArrayNode topics = answer.putArray("topics");
-        for (TopicDescription topic : now.topics()) {
+        ObjectNode response = Json.object().put("now_ms", System.currentTimeMillis()).put("cluster", clients.broker().clusterId());
+        ArrayNode topics = response.putArray("topics");
+        for (TopicDescription topic : current.topics()) {
             long begin = 0;
             long end = 0;
-            int lacking = 0;
-            int leaderless = 0;
+            int underReplicated = 0;
+            int offline = 0;
             boolean hasOffsets = !topic.partitions().isEmpty();
             for (TopicPartitionInfo partition : topic.partitions()) {
-                TopicPartition at = new TopicPartition(topic.name(), partition.partition());
-                begin += now.begins().getOrDefault(at, 0L);
-                end += now.ends().getOrDefault(at, 0L);
-                lacking += partition.isr().size() < partition.replicas().size() ? 1 : 0;
-                hasOffsets &= now.begins().containsKey(at) && now.ends().containsKey(at);
-                leaderless += now.ends().containsKey(at) ? 0 : 1;
+                TopicPartition topicPartition = new TopicPartition(topic.name(), partition.partition());
+                begin += current.startOffsets().getOrDefault(topicPartition, 0L);
+                end += current.endOffsets().getOrDefault(topicPartition, 0L);
+                underReplicated += partition.isr().size() < partition.replicas().size() ? 1 : 0;
+                hasOffsets &= current.startOffsets().containsKey(topicPartition) && current.endOffsets().containsKey(topicPartition);
+                offline += current.endOffsets().containsKey(topicPartition) ? 0 : 1;
             }
             topics.addObject().put("name", topic.name()).put("internal", isInternal(topic)).put("partitions", topic.partitions().size())
                     .put("replicas", topic.partitions().isEmpty() ? 0 : topic.partitions().getFirst().replicas().size())
-                    .put("kept", hasOffsets ? Long.valueOf(end - begin) : null).put("in", in.getOrDefault(topic.name(), in.isEmpty() ? end : 0L))
-                    .put("bytes", usage.bytesOf(topic.name())).put("lacking", lacking).put("leaderless", leaderless);
+                    .put("kept", hasOffsets ? Long.valueOf(end - begin) : null).put("in", recordsIn.getOrDefault(topic.name(), recordsIn.isEmpty() ? end : 0L))
+                    .put("bytes", usage.bytesOf(topic.name())).put("lacking", underReplicated).put("leaderless", offline);
         }
-        return answer;
+        return response;
     }
 
     /** An external cluster does not know which topics hold the platform's state. */
@@ -166,20 +166,20 @@ final class Topics {
         }
     }
 
-    ObjectNode one(String name) throws InterruptedException {
-        Snapshot now = look(clients.admin(), List.of(describe(clients.admin(), name)));
-        TopicDescription topic = now.topics().iterator().next();
-        ObjectNode answer = Json.object().put("name", name).put("id", topic.topicId().toString()).put("internal", isInternal(topic))
+    ObjectNode get(String name) throws InterruptedException {
+        Snapshot current = fetchOffsets(clients.admin(), List.of(describe(clients.admin(), name)));
+        TopicDescription topic = current.topics().iterator().next();
+        ObjectNode response = Json.object().put("name", name).put("id", topic.topicId().toString()).put("internal", isInternal(topic))
                 .put("cluster", clients.broker().clusterId());
-        ArrayNode partitions = answer.putArray("partitions");
+        ArrayNode partitions = response.putArray("partitions");
         for (TopicPartitionInfo partition : topic.partitions()) {
-            TopicPartition at = new TopicPartition(name, partition.partition());
-            ObjectNode one = partitions.addObject().put("partition", partition.partition())
+            TopicPartition topicPartition = new TopicPartition(name, partition.partition());
+            ObjectNode json = partitions.addObject().put("partition", partition.partition())
                     .put("leader", partition.leader() == null ? -1 : partition.leader().id())
-                    .put("begin", now.begins().getOrDefault(at, -1L)).put("end", now.ends().getOrDefault(at, -1L));
-            partition.replicas().stream().map(Node::id).forEach(one.putArray("replicas")::add);
-            partition.isr().stream().map(Node::id).forEach(one.putArray("in_sync")::add);
+                    .put("begin", current.startOffsets().getOrDefault(topicPartition, -1L)).put("end", current.endOffsets().getOrDefault(topicPartition, -1L));
+            partition.replicas().stream().map(Node::id).forEach(json.putArray("replicas")::add);
+            partition.isr().stream().map(Node::id).forEach(json.putArray("in_sync")::add);
         }
-        return answer;
+        return response;
     }
 }

@@ -34,7 +34,7 @@ final class Traffic {
             return Map.of();
         }
         Map<String, Long> records = new HashMap<>();
-        tell(new Reader() {
+        collect(new NoOpMeters() {
             @Override
             public void counter(Meter meter, Tags tags, LongSupplier total) {
                 if (meter.name().equals(RECORDS_IN) && tags.pairs().size() == 2) {
@@ -48,7 +48,7 @@ final class Traffic {
     /** Counters of the whole node, which have no tags, by name. */
     Map<String, Long> totals(Set<String> names) {
         Map<String, Long> totals = new HashMap<>();
-        tell(new Reader() {
+        collect(new NoOpMeters() {
             @Override
             public void counter(Meter meter, Tags tags, LongSupplier total) {
                 if (tags.pairs().isEmpty() && names.contains(meter.name())) {
@@ -59,12 +59,12 @@ final class Traffic {
         return totals;
     }
 
-    private void tell(Meters reader) {
+    private void collect(Meters meters) {
         try {
             for (ServiceReference<MeterSource> reference : context.getServiceReferences(MeterSource.class, null)) {
                 MeterSource source = context.getService(reference);
                 if (source != null) {
-                    source.tell(reader);
+                    source.tell(meters);
                 }
             }
         } catch (InvalidSyntaxException e) {
@@ -73,7 +73,7 @@ final class Traffic {
     }
 
     /** Reads nothing. */
-    private static class Reader implements Meters {
+    private static class NoOpMeters implements Meters {
 
         @Override
         public void counter(Meter meter, Tags tags, LongSupplier total) {}
@@ -85,6 +85,6 @@ final class Traffic {
         public void distribution(Meter meter, Tags tags, Distribution values) {}
 
         @Override
-        public void state(Meter meter, Tags tags, Supplier<String> word) {}
+        public void state(Meter meter, Tags tags, Supplier<String> state) {}
     }
 }

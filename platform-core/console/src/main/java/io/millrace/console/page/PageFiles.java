@@ -19,7 +19,7 @@ import org.osgi.framework.Bundle;
 /** Serves the page, which may load nothing but what stands here, and may be shown in no other page. Keeps nothing in memory. */
 public final class PageFiles implements HttpResource {
 
-    private static final String FOLDER = "page/";
+    private static final String DIRECTORY = "page/";
     private static final Map<String, String> TYPES = Map.of("html", "text/html; charset=utf-8", "js", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8", "svg", "image/svg+xml");
     private static final Map<String, String> HEADERS = Map.of(
@@ -52,7 +52,7 @@ public final class PageFiles implements HttpResource {
         }
         String name = path.isEmpty() ? "index.html" : String.join("/", path.subList(1, path.size()));
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-        URL file = type == null || path.contains("..") ? null : bundle.getEntry(FOLDER + name);
+        URL file = type == null || path.contains("..") ? null : bundle.getEntry(DIRECTORY + name);
         if (file == null) {
             throw new HttpError(404, "nothing is served at /" + String.join("/", path));
         }
@@ -65,25 +65,25 @@ public final class PageFiles implements HttpResource {
         }
         Map<String, String> headers = new HashMap<>(HEADERS);
         headers.put("Content-Type", type);
-        CRC32 sum = new CRC32();
-        sum.update(content);
-        String tag = "W/\"" + Long.toHexString(sum.getValue()) + "-" + content.length + "\"";
+        CRC32 checksum = new CRC32();
+        checksum.update(content);
+        String tag = "W/\"" + Long.toHexString(checksum.getValue()) + "-" + content.length + "\"";
         headers.put("ETag", tag);
         if (tag.equals(call.headers().get("if-none-match"))) {
             return new HttpAnswer(304, headers, new byte[0]);
         }
         if (call.headers().getOrDefault("accept-encoding", "").contains("gzip")) {
             headers.put("Content-Encoding", "gzip");
-            content = packed(content);
+            content = gzip(content);
         }
         return new HttpAnswer(200, headers, content);
     }
 
-    private static byte[] packed(byte[] content) throws IOException {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream(content.length / 2);
-        try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+    private static byte[] gzip(byte[] content) throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream(content.length / 2);
+        try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
             out.write(content);
         }
-        return packed.toByteArray();
+        return compressed.toByteArray();
     }
 }

@@ -19,9 +19,9 @@ final class BatchLimits implements AutoCloseable {
 
     /** Kafka's default, assumed where the cluster does not tell. */
     private static final int DEFAULT = 1_048_588;
-    private static final int ANSWER_MILLIS = 5_000;
-    private static final long KNOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long UNKNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int TIMEOUT_MS = 5_000;
+    private static final long SUCCESS_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FAILURE_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private record Limit(int bytes, long expiresAt) {
 
@@ -51,13 +51,13 @@ final class BatchLimits implements AutoCloseable {
     private Limit describe(String topic) throws InterruptedException {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try {
-            ConfigEntry entry = KafkaClients.got(clients.admin()
-                    .describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(ANSWER_MILLIS))
+            ConfigEntry entry = KafkaClients.await(clients.admin()
+                    .describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(TIMEOUT_MS))
                     .values().get(resource)).get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
             return new Limit(entry == null ? DEFAULT : Integer.parseInt(entry.value()),
-                    System.nanoTime() + KNOWN_NANOS);
+                    System.nanoTime() + SUCCESS_TTL_NANOS);
         } catch (KafkaException | NumberFormatException _) {
-            return new Limit(DEFAULT, System.nanoTime() + UNKNOWN_NANOS);
+            return new Limit(DEFAULT, System.nanoTime() + FAILURE_TTL_NANOS);
         }
     }
 

@@ -16,12 +16,12 @@ import java.util.Map;
 record ConsumerSettings(String name, Format format, boolean autoCommit, Duration defaultWait,
         Map<String, Object> client) {
 
-    private static final Duration USUAL_WAIT = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_WAIT = Duration.ofSeconds(5);
     private static final String MIN_BYTES = "fetch.min.bytes";
     private static final String TIMEOUT = "consumer.request.timeout.ms";
 
     static ConsumerSettings of(JsonNode body) {
-        Fields request = new Fields(body, "", ProxyError.WRONG_SETTING, "name", "id", "format", "auto.offset.reset",
+        Fields request = new Fields(body, "", ProxyError.INVALID_SETTING, "name", "id", "format", "auto.offset.reset",
                 "auto.commit.enable", MIN_BYTES, TIMEOUT, "isolation.level");
         Map<String, Object> client = new HashMap<>();
         for (String key : List.of("auto.offset.reset", "isolation.level")) {
@@ -40,6 +40,6 @@ record ConsumerSettings(String name, Format format, boolean autoCommit, Duration
         return new ConsumerSettings(name == null || name.isBlank() ? null : name,
                 Format.named(request.has("format") ? request.text("format") : "binary"),
                 request.flag("auto.commit.enable", true),
-                timeout == null || timeout < 0 ? USUAL_WAIT : Duration.ofMillis(timeout), client);
+                timeout == null || timeout < 0 ? DEFAULT_WAIT : Duration.ofMillis(timeout), client);
     }
 }

@@ -25,145 +25,145 @@ import org.apache.kafka.common.TopicPartition;
 final class ConsumersV2 {
 
     private static final String INSTANCE = "/consumers/*/instances/*";
-    private static final long LONGEST_WAIT_MS = 60_000;
-    private static final long MOST_BYTES = 64L << 20;
+    private static final long MAX_WAIT_MS = 60_000;
+    private static final long MAX_RESPONSE_BYTES = 64L << 20;
     private static final Pattern EMBEDDED_FORMAT = Pattern.compile("application/vnd\\.kafka\\.[a-z]+\\.v2");
 
-    private final Instances instances;
+    private final ConsumerInstances instances;
 
-    ConsumersV2(Instances instances) {
+    ConsumersV2(ConsumerInstances instances) {
         this.instances = instances;
     }
 
-    private interface Use {
-        HttpAnswer answer(Instance instance, HttpCall call) throws Exception;
+    private interface InstanceHandler {
+        HttpAnswer handle(ConsumerInstance instance, HttpCall call) throws Exception;
     }
 
-    void serve(ProxyRoutes routes) {
+    void register(ProxyRoutes routes) {
         routes.withBody("POST", "/consumers/*", (call, path) -> create(call, path.getFirst()));
         routes.on("DELETE", INSTANCE, (_, path) -> {
             instances.delete(path.getFirst(), path.get(1));
             return HttpAnswer.empty(204);
         });
         on(routes, "GET", "/records", this::records, "timeout", "max_bytes");
-        withBody(routes, "POST", "/subscription", (instance, call) -> done(() -> subscribe(instance, Fields.of(call, "topics", "topic_pattern"))));
+        withBody(routes, "POST", "/subscription", (instance, call) -> noContent(() -> subscribe(instance, Fields.of(call, "topics", "topic_pattern"))));
         on(routes, "GET", "/subscription", (instance, _) -> {
-            ObjectNode answer = Json.object();
-            ArrayNode topics = answer.putArray("topics");
+            ObjectNode response = Json.object();
+            ArrayNode topics = response.putArray("topics");
             instance.subscription().stream().sorted().forEach(topics::add);
-            return Json.answer(200, Format.PLAIN, answer);
+            return Json.response(200, Format.PLAIN, response);
         });
-        on(routes, "DELETE", "/subscription", (instance, _) -> done(instance::unsubscribe));
-        withBody(routes, "POST", "/assignments", (instance, call) -> done(() -> instance.assign(partitions(call))));
+        on(routes, "DELETE", "/subscription", (instance, _) -> noContent(instance::unsubscribe));
+        withBody(routes, "POST", "/assignments", (instance, call) -> noContent(() -> instance.assign(partitions(call))));
         on(routes, "GET", "/assignments", (instance, _) -> {
-            ObjectNode answer = Json.object();
-            ArrayNode partitions = answer.putArray("partitions");
+            ObjectNode response = Json.object();
+            ArrayNode partitions = response.putArray("partitions");
             instance.assignment().forEach(partition -> partitions.addObject().put("topic", partition.topic()).put("partition", partition.partition()));
-            return Json.answer(200, Format.PLAIN, answer);
+            return Json.response(200, Format.PLAIN, response);
         });
-        withBody(routes, "POST", "/positions", (instance, call) -> done(() -> seek(instance, Fields.of(call, "offsets", "partitions", "timestamps"))));
-        withBody(routes, "POST", "/positions/beginning", (instance, call) -> done(() -> instance.seekToBeginning(partitions(call))));
-        withBody(routes, "POST", "/positions/end", (instance, call) -> done(() -> instance.seekToEnd(partitions(call))));
+        withBody(routes, "POST", "/positions", (instance, call) -> noContent(() -> seek(instance, Fields.of(call, "offsets", "partitions", "timestamps"))));
+        withBody(routes, "POST", "/positions/beginning", (instance, call) -> noContent(() -> instance.seekToBeginning(partitions(call))));
+        withBody(routes, "POST", "/positions/end", (instance, call) -> noContent(() -> instance.seekToEnd(partitions(call))));
         withBody(routes, "POST", "/offsets", (instance, call) -> {
             // Either way the answer comes when the commit is done, so that a failure is never hidden.
             ProxyRoutes.flag(call, "async");
             commit(instance, Fields.of(call, "offsets", "partitions"));
             // Clients know the proxy's answer, which is always this one.
-            return Json.answer(200, Format.PLAIN, Json.MAPPER.createArrayNode());
+            return Json.response(200, Format.PLAIN, Json.MAPPER.createArrayNode());
         }, "async");
         withBody(routes, "GET", "/offsets", (instance, call) -> {
-            ObjectNode answer = Json.object();
-            ArrayNode offsets = answer.putArray("offsets");
+            ObjectNode response = Json.object();
+            ArrayNode offsets = response.putArray("offsets");
             for (Map.Entry<TopicPartition, OffsetAndMetadata> committed : instance.committed(partitions(call)).entrySet()) {
                 if (committed.getValue() != null) {
                     offsets.addObject().put("topic", committed.getKey().topic()).put("partition", committed.getKey().partition())
                             .put("offset", committed.getValue().offset()).put("metadata", committed.getValue().metadata());
                 }
             }
-            return Json.answer(200, Format.PLAIN, answer);
+            return Json.response(200, Format.PLAIN, response);
         });
     }
 
-    private void on(ProxyRoutes routes, String method, String path, Use use, String... parameters) {
-        routes.on(method, INSTANCE + path, handler(use), parameters);
+    private void on(ProxyRoutes routes, String method, String path, InstanceHandler handler, String... parameters) {
+        routes.on(method, INSTANCE + path, handler(handler), parameters);
     }
 
-    private void withBody(ProxyRoutes routes, String method, String path, Use use, String... parameters) {
-        routes.withBody(method, INSTANCE + path, handler(use), parameters);
+    private void withBody(ProxyRoutes routes, String method, String path, InstanceHandler handler, String... parameters) {
+        routes.withBody(method, INSTANCE + path, handler(handler), parameters);
     }
 
-    private Routes.Handler handler(Use use) {
-        return (call, names) -> use.answer(instances.find(names.getFirst(), names.get(1)), call);
+    private Routes.Handler handler(InstanceHandler handler) {
+        return (call, names) -> handler.handle(instances.find(names.getFirst(), names.get(1)), call);
     }
 
-    private interface Step {
-        void go() throws Exception;
+    private interface Action {
+        void run() throws Exception;
     }
 
-    private static HttpAnswer done(Step step) throws Exception {
-        step.go();
+    private static HttpAnswer noContent(Action action) throws Exception {
+        action.run();
         return HttpAnswer.empty(204);
     }
 
     private HttpAnswer create(HttpCall call, String group) throws IOException {
         String name = instances.create(group, ConsumerSettings.of(RequestParser.single(call.body())));
-        return Json.answer(200, Format.PLAIN, Json.object().put("instance_id", name)
-                .put("base_uri", call.baseUrl() + "/consumers/" + encoded(group) + "/instances/" + encoded(name)));
+        return Json.response(200, Format.PLAIN, Json.object().put("instance_id", name)
+                .put("base_uri", call.baseUrl() + "/consumers/" + encode(group) + "/instances/" + encode(name)));
     }
 
-    private static String encoded(String segment) {
+    private static String encode(String segment) {
         return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    private HttpAnswer records(Instance instance, HttpCall call) {
+    private HttpAnswer records(ConsumerInstance instance, HttpCall call) {
         String accepted = call.headers().getOrDefault("accept", "*/*");
         Format format = instance.settings().format();
         if (EMBEDDED_FORMAT.matcher(accepted).find() && !accepted.contains(format.type())) {
-            throw new ProxyError(ProxyError.OTHER_FORMAT, "this consumer was made with another format; accept " + format.type());
+            throw new ProxyError(ProxyError.FORMAT_MISMATCH, "this consumer was made with another format; accept " + format.type());
         }
         if (accepted.contains("text/html")) {
-            throw new ProxyError(ProxyError.OTHER_FORMAT, "to read is to go on: send the header Accept: " + format.type());
+            throw new ProxyError(ProxyError.FORMAT_MISMATCH, "to read is to go on: send the header Accept: " + format.type());
         }
-        ArrayNode answer = Json.MAPPER.createArrayNode();
-        long wait = Math.clamp(number(call, "timeout", instance.settings().defaultWait().toMillis()), 0, LONGEST_WAIT_MS);
-        long asked = number(call, "max_bytes", 0);
-        long most = asked == 0 ? MOST_BYTES : Math.min(asked, MOST_BYTES);
-        instance.read(Duration.ofMillis(wait), most, record -> answer.add(described(format, record)));
-        return Json.answer(200, format.type(), answer);
+        ArrayNode response = Json.MAPPER.createArrayNode();
+        long wait = Math.clamp(number(call, "timeout", instance.settings().defaultWait().toMillis()), 0, MAX_WAIT_MS);
+        long requested = number(call, "max_bytes", 0);
+        long maxBytes = requested == 0 ? MAX_RESPONSE_BYTES : Math.min(requested, MAX_RESPONSE_BYTES);
+        instance.read(Duration.ofMillis(wait), maxBytes, record -> response.add(toJson(format, record)));
+        return Json.response(200, format.type(), response);
     }
 
-    private static ObjectNode described(Format format, ConsumerRecord<byte[], byte[]> record) {
+    private static ObjectNode toJson(Format format, ConsumerRecord<byte[], byte[]> record) {
         String where = " of record " + record.topic() + "-" + record.partition() + "@" + record.offset();
-        ObjectNode one = Json.object().put("topic", record.topic());
-        one.set("key", format.read(record.key(), "the key" + where));
-        one.set("value", format.read(record.value(), "the value" + where));
-        return one.put("partition", record.partition()).put("offset", record.offset());
+        ObjectNode entry = Json.object().put("topic", record.topic());
+        entry.set("key", format.read(record.key(), "the key" + where));
+        entry.set("value", format.read(record.value(), "the value" + where));
+        return entry.put("partition", record.partition()).put("offset", record.offset());
     }
 
-    private static long number(HttpCall call, String name, long otherwise) {
+    private static long number(HttpCall call, String name, long defaultValue) {
         String text = call.parameter(name).orElse("");
         try {
-            long number = text.isBlank() ? otherwise : Long.parseLong(text);
-            return number < 0 ? otherwise : number;
+            long number = text.isBlank() ? defaultValue : Long.parseLong(text);
+            return number < 0 ? defaultValue : number;
         } catch (NumberFormatException e) {
             throw new ProxyError(ProxyError.INVALID, name + " must be a whole number, not " + text);
         }
     }
 
-    private static void subscribe(Instance instance, Fields asked) {
-        List<String> topics = asked.texts("topics");
-        if (!asked.has("topic_pattern")) {
+    private static void subscribe(ConsumerInstance instance, Fields requested) {
+        List<String> topics = requested.texts("topics");
+        if (!requested.has("topic_pattern")) {
             if (topics.isEmpty()) {
-                throw asked.invalid("topics", "must be a list of names, unless topic_pattern is given");
+                throw requested.invalid("topics", "must be a list of names, unless topic_pattern is given");
             }
             instance.subscribe(Set.copyOf(topics));
         } else if (!topics.isEmpty()) {
             throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics and topic_pattern exclude each other");
         } else {
             try {
-                instance.subscribe(Pattern.compile(asked.text("topic_pattern")));
+                instance.subscribe(Pattern.compile(requested.text("topic_pattern")));
             } catch (PatternSyntaxException e) {
-                throw asked.invalid("topic_pattern", "is no regular expression: " + e.getDescription());
+                throw requested.invalid("topic_pattern", "is no regular expression: " + e.getDescription());
             }
         }
     }
@@ -177,25 +177,25 @@ final class ConsumersV2 {
         return partitions;
     }
 
-    private static void commit(Instance instance, Fields body) {
+    private static void commit(ConsumerInstance instance, Fields body) {
         if (!body.has("offsets") && !body.has("partitions")) {
             instance.commit();
             return;
         }
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
-        for (Fields one : offsets(body)) {
+        for (Fields entry : offsets(body)) {
             // The client names the last record that it has processed, and Kafka stores the next one to read.
-            next.put(partition(one), new OffsetAndMetadata(one.number("offset", -1, Long.MAX_VALUE - 1) + 1, one.scalar("metadata")));
+            next.put(partition(entry), new OffsetAndMetadata(entry.number("offset", -1, Long.MAX_VALUE - 1) + 1, entry.scalar("metadata")));
         }
         instance.commit(next);
     }
 
     /** An entry may have metadata, which Kafka's consumer stores with a commit only. */
-    private static void seek(Instance instance, Fields body) {
+    private static void seek(ConsumerInstance instance, Fields body) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        offsets(body).forEach(one -> offsets.put(partition(one), one.number("offset", 0, Long.MAX_VALUE)));
+        offsets(body).forEach(entry -> offsets.put(partition(entry), entry.number("offset", 0, Long.MAX_VALUE)));
         Map<TopicPartition, Long> times = new HashMap<>();
-        body.objects("timestamps", "topic", "partition", "timestamp", "metadata").forEach(one -> times.put(partition(one), one.time("timestamp")));
+        body.objects("timestamps", "topic", "partition", "timestamp", "metadata").forEach(entry -> times.put(partition(entry), entry.time("timestamp")));
         if (offsets.isEmpty() && times.isEmpty()) {
             throw body.invalid("offsets", "must be a list of objects with topic, partition and offset, unless timestamps is given");
         }
@@ -207,7 +207,7 @@ final class ConsumersV2 {
         return Stream.of("offsets", "partitions").flatMap(name -> body.objects(name, "topic", "partition", "offset", "metadata").stream()).toList();
     }
 
-    private static TopicPartition partition(Fields one) {
-        return new TopicPartition(one.text("topic"), (int) one.number("partition", 0, Integer.MAX_VALUE));
+    private static TopicPartition partition(Fields entry) {
+        return new TopicPartition(entry.text("topic"), (int) entry.number("partition", 0, Integer.MAX_VALUE));
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class Fields {
 
-    private static final int LONGEST_QUOTE = 80;
+    private static final int MAX_QUOTE_LENGTH = 80;
 
     private final JsonNode object;
     private final String path;
@@ -50,7 +50,7 @@ final class Fields {
     }
 
     static String quoted(String text) {
-        return '"' + (text.length() > LONGEST_QUOTE ? text.substring(0, LONGEST_QUOTE) + "..." : text) + '"';
+        return '"' + (text.length() > MAX_QUOTE_LENGTH ? text.substring(0, MAX_QUOTE_LENGTH) + "..." : text) + '"';
     }
 
     ProxyError invalid(String name, String problem) {
@@ -71,7 +71,7 @@ final class Fields {
     }
 
     /** For fields of Confluent's API that need a schema registry. */
-    void refuseSchemas(String... names) {
+    void rejectSchemas(String... names) {
         for (String name : names) {
             if (has(name)) {
                 throw invalid(name, "is not supported: there is no schema registry; serialize the data yourself and"
@@ -95,34 +95,34 @@ final class Fields {
         return has(name) ? node(name).asText() : null;
     }
 
-    boolean flag(String name, boolean otherwise) {
+    boolean flag(String name, boolean defaultValue) {
         String text = scalar(name);
         if (text != null && !text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
             throw invalid(name, "must be true or false, not " + quoted(text));
         }
-        return text == null ? otherwise : Boolean.parseBoolean(text);
+        return text == null ? defaultValue : Boolean.parseBoolean(text);
     }
 
-    long number(String name, long least, long most) {
-        return number(name, node(name), least, most);
+    long number(String name, long min, long max) {
+        return number(name, node(name), min, max);
     }
 
-    private long number(String name, JsonNode value, long least, long most) {
+    private long number(String name, JsonNode value, long min, long max) {
         try {
             long number = Long.parseLong(value.asText());
-            if (number >= least && number <= most) {
+            if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException _) {
             // Refused below, like a number out of range.
         }
-        throw invalid(name, "must be a whole number from " + least + " to " + most + ", not "
+        throw invalid(name, "must be a whole number from " + min + " to " + max + ", not "
                 + (value.isMissingNode() ? "missing" : quoted(value.asText())));
     }
 
     /** Null if it is absent. */
-    Integer integer(String name, int least) {
-        return has(name) ? Integer.valueOf((int) number(name, least, Integer.MAX_VALUE)) : null;
+    Integer integer(String name, int min) {
+        return has(name) ? Integer.valueOf((int) number(name, min, Integer.MAX_VALUE)) : null;
     }
 
     /** Milliseconds since 1970, given as such or in ISO 8601. */

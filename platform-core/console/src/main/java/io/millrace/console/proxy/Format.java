@@ -41,7 +41,7 @@ enum Format {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "binary" -> BINARY;
             case "json" -> JSON;
-            default -> throw new ProxyError(ProxyError.WRONG_SETTING, "format must be binary or json, not " + name + "; there are no schemas");
+            default -> throw new ProxyError(ProxyError.INVALID_SETTING, "format must be binary or json, not " + name + "; there are no schemas");
         };
     }
 

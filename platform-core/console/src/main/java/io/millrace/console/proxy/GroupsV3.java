@@ -35,86 +35,86 @@ final class GroupsV3 {
         this.cluster = cluster;
     }
 
-    void serve(ProxyRoutes routes) {
+    void register(ProxyRoutes routes) {
         routes.on("GET", GROUPS, (call, path) -> {
             cluster.check(path.getFirst());
             ObjectNode list = cluster.list("KafkaConsumerGroupList", call, "consumer-groups");
-            List<String> ids = KafkaClients.got(clients.admin().listConsumerGroups().all()).stream().map(group -> group.groupId()).sorted().toList();
+            List<String> ids = KafkaClients.await(clients.admin().listConsumerGroups().all()).stream().map(group -> group.groupId()).sorted().toList();
             Map<String, KafkaFuture<ConsumerGroupDescription>> groups = clients.admin().describeConsumerGroups(ids).describedGroups();
             for (String id : ids) {
                 try {
-                    list.withArray("data").add(group(call, KafkaClients.got(groups.get(id))));
+                    list.withArray("data").add(group(call, KafkaClients.await(groups.get(id))));
                 } catch (GroupAuthorizationException | GroupIdNotFoundException _) {
                     // Whoever may describe the cluster is told of all groups, and a group may have gone since.
                 }
             }
-            return Json.answer(list);
+            return Json.response(list);
         });
-        routes.on("GET", GROUP, (call, path) -> Json.answer(group(call, described(path))));
+        routes.on("GET", GROUP, (call, path) -> Json.response(group(call, describe(path))));
         routes.on("GET", GROUP + "/lags", (call, path) -> {
             ObjectNode list = cluster.list("KafkaConsumerLagList", call, "consumer-groups", path.get(1), "lags");
-            lags(described(path)).forEach(lag -> list.withArray("data").add(lag(call, path.get(1), lag)));
-            return Json.answer(list);
+            lags(describe(path)).forEach(lag -> list.withArray("data").add(lag(call, path.get(1), lag)));
+            return Json.response(list);
         });
         routes.on("GET", "/v3/clusters/*/consumer-groups/*/lags/*/partitions/*", (call, path) -> {
             TopicPartition partition = new TopicPartition(path.get(2), ProxyRoutes.partition(path.get(3)));
-            return Json.answer(lags(described(path)).stream().filter(lag -> lag.at().equals(partition)).findFirst().map(lag -> lag(call, path.get(1), lag))
+            return Json.response(lags(describe(path)).stream().filter(lag -> lag.topicPartition().equals(partition)).findFirst().map(lag -> lag(call, path.get(1), lag))
                     .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has committed nothing for " + partition)));
         });
         routes.on("GET", GROUP + "/lag-summary", (call, path) -> {
-            List<Lag> lags = lags(described(path));
-            Lag most = lags.stream().max(Comparator.comparingLong(Lag::behind))
+            List<Lag> lags = lags(describe(path));
+            Lag max = lags.stream().max(Comparator.comparingLong(Lag::lag))
                     .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has committed nothing yet"));
-            return Json.answer(cluster.resource("KafkaConsumerGroupLagSummary", call, "consumer-groups", path.get(1), "lag-summary")
-                    .put("consumer_group_id", path.get(1)).put("max_lag_consumer_id", most.consumer()).put("max_lag_instance_id", most.instance())
-                    .put("max_lag_client_id", most.client()).put("max_lag_topic_name", most.at().topic()).put("max_lag_partition_id", most.at().partition())
-                    .put("max_lag", most.behind()).put("total_lag", lags.stream().mapToLong(Lag::behind).sum()));
+            return Json.response(cluster.resource("KafkaConsumerGroupLagSummary", call, "consumer-groups", path.get(1), "lag-summary")
+                    .put("consumer_group_id", path.get(1)).put("max_lag_consumer_id", max.consumer()).put("max_lag_instance_id", max.instance())
+                    .put("max_lag_client_id", max.client()).put("max_lag_topic_name", max.topicPartition().topic()).put("max_lag_partition_id", max.topicPartition().partition())
+                    .put("max_lag", max.lag()).put("total_lag", lags.stream().mapToLong(Lag::lag).sum()));
         });
     }
 
     /** @param consumer empty if nobody reads the partition now, as {@code client} */
-    private record Lag(TopicPartition at, long current, long end, String consumer, String instance, String client) {
+    private record Lag(TopicPartition topicPartition, long current, long end, String consumer, String instance, String client) {
 
-        long behind() {
+        long lag() {
             return Math.max(0, end - current);
         }
     }
 
-    private ConsumerGroupDescription described(List<String> path) throws InterruptedException {
+    private ConsumerGroupDescription describe(List<String> path) throws InterruptedException {
         cluster.check(path.getFirst());
         try {
-            ConsumerGroupDescription group = KafkaClients.got(clients.admin().describeConsumerGroups(List.of(path.get(1))).describedGroups().get(path.get(1)));
+            ConsumerGroupDescription group = KafkaClients.await(clients.admin().describeConsumerGroups(List.of(path.get(1))).describedGroups().get(path.get(1)));
             // Before Kafka 4.0 that stands for a group that does not exist.
             if (group.groupState() == GroupState.DEAD) {
                 throw new ProxyError(ProxyError.NOT_FOUND, "there is no group " + path.get(1));
             }
             return group;
-        } catch (IllegalArgumentException otherKind) {
-            throw new ProxyError(ProxyError.NOT_FOUND, otherKind.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw new ProxyError(ProxyError.NOT_FOUND, e.getMessage());
         }
     }
 
     private ObjectNode lag(HttpCall call, String group, Lag lag) {
-        return cluster.resource("KafkaConsumerLag", call, "consumer-groups", group, "lags", lag.at().topic(), "partitions", Integer.toString(lag.at().partition()))
-                .put("consumer_group_id", group).put("topic_name", lag.at().topic()).put("partition_id", lag.at().partition())
-                .put("current_offset", lag.current()).put("log_end_offset", lag.end()).put("lag", lag.behind()).put("consumer_id", lag.consumer())
+        return cluster.resource("KafkaConsumerLag", call, "consumer-groups", group, "lags", lag.topicPartition().topic(), "partitions", Integer.toString(lag.topicPartition().partition()))
+                .put("consumer_group_id", group).put("topic_name", lag.topicPartition().topic()).put("partition_id", lag.topicPartition().partition())
+                .put("current_offset", lag.current()).put("log_end_offset", lag.end()).put("lag", lag.lag()).put("consumer_id", lag.consumer())
                 .put("instance_id", lag.instance()).put("client_id", lag.client());
     }
 
     private List<Lag> lags(ConsumerGroupDescription group) throws InterruptedException {
         Admin admin = clients.admin();
-        Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(KafkaClients.got(admin.listConsumerGroupOffsets(group.groupId()).partitionsToOffsetAndMetadata()));
+        Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>(KafkaClients.await(admin.listConsumerGroupOffsets(group.groupId()).partitionsToOffsetAndMetadata()));
         committed.values().removeIf(offset -> offset == null);
-        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-        committed.keySet().forEach(partition -> asked.put(partition, OffsetSpec.latest()));
-        var ends = admin.listOffsets(asked);
-        Map<TopicPartition, MemberDescription> readers = new HashMap<>();
-        group.members().forEach(member -> member.assignment().topicPartitions().forEach(partition -> readers.put(partition, member)));
+        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+        committed.keySet().forEach(partition -> request.put(partition, OffsetSpec.latest()));
+        var ends = admin.listOffsets(request);
+        Map<TopicPartition, MemberDescription> owners = new HashMap<>();
+        group.members().forEach(member -> member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
         List<Lag> lags = new ArrayList<>();
         for (TopicPartition partition : committed.keySet().stream().sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition)).toList()) {
-            MemberDescription reader = readers.get(partition);
-            lags.add(new Lag(partition, committed.get(partition).offset(), KafkaClients.got(ends.partitionResult(partition)).offset(),
-                    reader == null ? "" : reader.consumerId(), reader == null ? null : reader.groupInstanceId().orElse(null), reader == null ? "" : reader.clientId()));
+            MemberDescription owner = owners.get(partition);
+            lags.add(new Lag(partition, committed.get(partition).offset(), KafkaClients.await(ends.partitionResult(partition)).offset(),
+                    owner == null ? "" : owner.consumerId(), owner == null ? null : owner.groupInstanceId().orElse(null), owner == null ? "" : owner.clientId()));
         }
         return lags;
     }

@@ -51,10 +51,10 @@ record NewTopicV3(NewTopic topic, boolean validateOnly) {
             }
             return assignments;
         }
-        for (Fields one : request.objects(ASSIGNMENTS, "partition_id", "broker_ids")) {
-            int partition = (int) one.number("partition_id", 0, Integer.MAX_VALUE);
-            if (assignments.put(partition, one.integers("broker_ids")) != null) {
-                throw one.invalid("partition_id", partition + " occurs twice");
+        for (Fields assignment : request.objects(ASSIGNMENTS, "partition_id", "broker_ids")) {
+            int partition = (int) assignment.number("partition_id", 0, Integer.MAX_VALUE);
+            if (assignments.put(partition, assignment.integers("broker_ids")) != null) {
+                throw assignment.invalid("partition_id", partition + " occurs twice");
             }
         }
         return assignments;

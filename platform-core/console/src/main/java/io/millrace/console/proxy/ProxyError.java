@@ -37,10 +37,10 @@ final class ProxyError extends RuntimeException {
     static final int NO_PARTITION = 40402;
     static final int NO_INSTANCE = 40403;
     static final int NO_TOPIC_V3 = 40403;
-    static final int OTHER_FORMAT = 40601;
+    static final int FORMAT_MISMATCH = 40601;
     static final int INSTANCE_EXISTS = 40902;
     static final int ILLEGAL_STATE = 40903;
-    static final int WRONG_SETTING = 42204;
+    static final int INVALID_SETTING = 42204;
     static final int INVALID_PAYLOAD = 42206;
     static final int KAFKA = 50002;
     static final int KAFKA_RETRIABLE = 50003;
@@ -94,8 +94,8 @@ final class ProxyError extends RuntimeException {
         return status;
     }
 
-    HttpAnswer answer(String type) {
-        return Json.answer(status(code), type, json());
+    HttpAnswer toResponse(String type) {
+        return Json.response(status(code), type, json());
     }
 
     ObjectNode json() {

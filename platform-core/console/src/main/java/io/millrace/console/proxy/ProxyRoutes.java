@@ -15,7 +15,7 @@ final class ProxyRoutes {
     void on(String method, String path, Handler handler, String... parameters) {
         withBody(method, path, (call, variables) -> {
             Fields.of(call);
-            return handler.answer(call, variables);
+            return handler.handle(call, variables);
         }, parameters);
     }
 
@@ -23,12 +23,12 @@ final class ProxyRoutes {
     void withBody(String method, String path, Handler handler, String... parameters) {
         routes.on(method, path, (call, variables) -> {
             checkParameters(call, List.of(parameters));
-            return handler.answer(call, variables);
+            return handler.handle(call, variables);
         });
     }
 
-    HttpAnswer answer(HttpCall call) throws Exception {
-        return routes.answer(call);
+    HttpAnswer dispatch(HttpCall call) throws Exception {
+        return routes.dispatch(call);
     }
 
     private static void checkParameters(HttpCall call, List<String> known) {

@@ -45,7 +45,7 @@ record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String va
         }
         Fields part = record.object(name, "type", "data", "subject", "subject_name_strategy", "schema_id",
                 "schema_version", "schema");
-        part.refuseSchemas(SCHEMA_FIELDS);
+        part.rejectSchemas(SCHEMA_FIELDS);
         if (part.node("data").isMissingNode()) {
             throw part.invalid("data", "is missing; for a " + name + " that is null, send \"data\": null");
         }

@@ -29,7 +29,7 @@ final class RecordsV2 {
         this.limits = limits;
     }
 
-    void serve(ProxyRoutes routes) {
+    void register(ProxyRoutes routes) {
         routes.withBody("POST", "/topics/*", (call, path) -> produce(call, path.getFirst(), null));
         routes.withBody("POST", "/topics/*/partitions/*",
                 (call, path) -> produce(call, path.getFirst(), ProxyRoutes.partition(path.get(1))));
@@ -40,11 +40,11 @@ final class RecordsV2 {
             throws IOException {
         Fields request = new Fields(RequestParser.single(body, "key", "value"), "", ProxyError.INVALID, "records",
                 "key_schema", "key_schema_id", "value_schema", "value_schema_id");
-        request.refuseSchemas("key_schema", "key_schema_id", "value_schema", "value_schema_id");
+        request.rejectSchemas("key_schema", "key_schema_id", "value_schema", "value_schema_id");
         List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
         for (Fields record : request.objects("records", "key", "value", "partition")) {
-            Integer own = record.integer("partition", 0);
-            records.add(new ProducerRecord<>(topic, own == null ? partition : own, format.bytes(record, "key"),
+            Integer recordPartition = record.integer("partition", 0);
+            records.add(new ProducerRecord<>(topic, recordPartition == null ? partition : recordPartition, format.bytes(record, "key"),
                     format.bytes(record, "value")));
         }
         if (records.isEmpty()) {
@@ -66,8 +66,8 @@ final class RecordsV2 {
         for (ProducerRecord<byte[], byte[]> record : records) {
             sent.add(writer.send(record));
         }
-        ObjectNode answer = Json.object();
-        ArrayNode offsets = answer.putArray("offsets");
+        ObjectNode response = Json.object();
+        ArrayNode offsets = response.putArray("offsets");
         int status = 200;
         for (Future<RecordMetadata> result : sent) {
             try {
@@ -83,7 +83,7 @@ final class RecordsV2 {
                 }
             }
         }
-        return Json.answer(status, Format.PLAIN, answer.putNull("key_schema_id").putNull("value_schema_id"));
+        return Json.response(status, Format.PLAIN, response.putNull("key_schema_id").putNull("value_schema_id"));
     }
 
     private static int code(Throwable failure) {

@@ -43,7 +43,7 @@ final class RecordsV3 {
         this.limits = limits;
     }
 
-    void serve(ProxyRoutes routes) {
+    void register(ProxyRoutes routes) {
         routes.withBody("POST", "/v3/clusters/*/topics/*/records", (call, path) -> {
             cluster.check(path.getFirst());
             boolean isChunked = call.headers().containsKey("transfer-encoding");
@@ -110,14 +110,14 @@ final class RecordsV3 {
     private static CompletableFuture<ObjectNode> send(RequestParser records, TopicWriter writer, String clusterId,
             String topic) throws IOException, InterruptedException {
         try {
-            RecordV3 given = RecordV3.of(topic, records.current());
+            RecordV3 parsed = RecordV3.of(topic, records.current());
             // Not the record itself, whose bytes would be kept for as long as its report.
-            String keyType = given.keyType();
-            String valueType = given.valueType();
-            return writer.send(given.record()).handle((written, thrown) -> thrown != null ? failure(thrown)
+            String keyType = parsed.keyType();
+            String valueType = parsed.valueType();
+            return writer.send(parsed.record()).handle((written, thrown) -> thrown != null ? failure(thrown)
                     : success(clusterId, written, keyType, valueType));
-        } catch (ProxyError refused) {
-            return CompletableFuture.completedFuture(failure(refused));
+        } catch (ProxyError e) {
+            return CompletableFuture.completedFuture(failure(e));
         }
     }
 

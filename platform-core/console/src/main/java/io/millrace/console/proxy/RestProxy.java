@@ -11,19 +11,19 @@ import org.apache.kafka.common.KafkaException;
 public final class RestProxy implements HttpResource, AutoCloseable {
 
     private final ProxyRoutes routes = new ProxyRoutes();
-    private final Instances instances;
+    private final ConsumerInstances instances;
     private final BatchLimits limits;
 
     public RestProxy(KafkaClients clients) {
-        instances = new Instances(clients);
+        instances = new ConsumerInstances(clients);
         limits = new BatchLimits(clients);
         ClusterV3 cluster = new ClusterV3(clients);
-        new TopicsV3(clients, cluster).serve(routes);
-        new GroupsV3(clients, cluster).serve(routes);
-        new RecordsV3(clients, cluster, limits).serve(routes);
-        new TopicsV2(clients).serve(routes);
-        new RecordsV2(clients, limits).serve(routes);
-        new ConsumersV2(instances).serve(routes);
+        new TopicsV3(clients, cluster).register(routes);
+        new GroupsV3(clients, cluster).register(routes);
+        new RecordsV3(clients, cluster, limits).register(routes);
+        new TopicsV2(clients).register(routes);
+        new RecordsV2(clients, limits).register(routes);
+        new ConsumersV2(instances).register(routes);
     }
 
     @Override
@@ -34,10 +34,10 @@ public final class RestProxy implements HttpResource, AutoCloseable {
     @Override
     public HttpAnswer handle(HttpCall call) throws Exception {
         try {
-            return routes.answer(call);
-        } catch (ProxyError | KafkaException refused) {
-            ProxyError error = ProxyError.of(refused);
-            return call.path().getFirst().equals("v3") ? error.inVersion3().answer("application/json") : error.answer(Format.PLAIN);
+            return routes.dispatch(call);
+        } catch (ProxyError | KafkaException e) {
+            ProxyError error = ProxyError.of(e);
+            return call.path().getFirst().equals("v3") ? error.inVersion3().toResponse("application/json") : error.toResponse(Format.PLAIN);
         }
     }
 

@@ -15,10 +15,10 @@ final class TopicNames {
 
     private TopicNames() { }
 
-    static List<String> listed(KafkaClients clients, HttpCall call) throws InterruptedException {
+    static List<String> list(KafkaClients clients, HttpCall call) throws InterruptedException {
         boolean wantsInternal = ProxyRoutes.flag(call, INTERNAL);
         Set<String> platform = clients.platformTopics();
-        return KafkaClients.got(clients.admin().listTopics(new ListTopicsOptions().listInternal(true)).listings())
+        return KafkaClients.await(clients.admin().listTopics(new ListTopicsOptions().listInternal(true)).listings())
                 .stream().filter(topic -> (topic.isInternal() || platform.contains(topic.name())) == wantsInternal)
                 .map(TopicListing::name).sorted().toList();
     }

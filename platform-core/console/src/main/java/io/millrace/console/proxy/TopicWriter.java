@@ -61,7 +61,7 @@ final class TopicWriter {
         }
         // The producer's metadata may be minutes old.
         if (System.nanoTime() - countedAt >= RECOUNT_NANOS) {
-            partitions = describedPartitions();
+            partitions = describePartitionCount();
             countedAt = System.nanoTime();
         }
         if (partition >= partitions) {
@@ -76,7 +76,7 @@ final class TopicWriter {
             throw lookupFailure;
         }
         try {
-            partitions = knownPartitions();
+            partitions = cachedPartitionCount();
         } catch (KafkaException e) {
             lookupFailure = e;
             failedAt = System.nanoTime();
@@ -84,17 +84,17 @@ final class TopicWriter {
         }
     }
 
-    private int knownPartitions() throws InterruptedException {
+    private int cachedPartitionCount() throws InterruptedException {
         try {
             return clients.producer().partitionsFor(topic).size();
         } catch (TimeoutException _) {
             // The producer says the same of a missing topic and of a busy cluster that is still creating it.
-            return describedPartitions();
+            return describePartitionCount();
         }
     }
 
-    private int describedPartitions() throws InterruptedException {
-        return KafkaClients.got(clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic))
+    private int describePartitionCount() throws InterruptedException {
+        return KafkaClients.await(clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic))
                 .partitions().size();
     }
 
@@ -103,17 +103,17 @@ final class TopicWriter {
             require(record.partition());
             long size = size(record);
             int limit = limits.of(topic);
-            return size + RECORD_OVERHEAD > limit ? sendAlone(record, size, limit) : sendBatched(record);
+            return size + RECORD_OVERHEAD > limit ? sendUnbatched(record, size, limit) : sendBatched(record);
         } catch (KafkaException | ProxyError e) {
-            return CompletableFuture.failedFuture(explained(e));
+            return CompletableFuture.failedFuture(translate(e));
         }
     }
 
     /** A user who may write nowhere is refused a producer id, which the producer reports in other words, or wrapped. */
-    private Exception explained(Exception failure) {
-        boolean isRefused = failure instanceof ClusterAuthorizationException
+    private Exception translate(Exception failure) {
+        boolean isDenied = failure instanceof ClusterAuthorizationException
                 || failure.getCause() instanceof AuthorizationException;
-        return isRefused ? new TopicAuthorizationException("Not authorized to write to topic " + topic) : failure;
+        return isDenied ? new TopicAuthorizationException("Not authorized to write to topic " + topic) : failure;
     }
 
     private CompletableFuture<RecordMetadata> sendBatched(ProducerRecord<byte[], byte[]> record) {
@@ -122,7 +122,7 @@ final class TopicWriter {
             if (failure == null) {
                 result.complete(written);
             } else {
-                result.completeExceptionally(explained(failure));
+                result.completeExceptionally(translate(failure));
             }
             completed.release();
         });
@@ -134,12 +134,12 @@ final class TopicWriter {
      * Kafka's producer splits a refused batch until it expires if a small record shares it with one that is too large.
      * A batch of one record is refused at once.
      */
-    private CompletableFuture<RecordMetadata> sendAlone(ProducerRecord<byte[], byte[]> record, long size, int limit)
+    private CompletableFuture<RecordMetadata> sendUnbatched(ProducerRecord<byte[], byte[]> record, long size, int limit)
             throws InterruptedException {
         completed.acquire(outstanding);
         outstanding = 0;
         try {
-            return CompletableFuture.completedFuture(clients.sendAlone(record));
+            return CompletableFuture.completedFuture(clients.sendUnbatched(record));
         } catch (RecordTooLargeException e) {
             throw new RecordTooLargeException("the record of " + size + " bytes is too large for topic " + topic
                     + ", whose max.message.bytes is " + limit + " including the batch header; raise that setting", e);

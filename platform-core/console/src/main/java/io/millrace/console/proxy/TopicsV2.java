@@ -26,53 +26,53 @@ final class TopicsV2 {
         this.clients = clients;
     }
 
-    void serve(ProxyRoutes routes) {
+    void register(ProxyRoutes routes) {
         routes.on("GET", "/topics", (call, _) -> {
             ArrayNode names = Json.MAPPER.createArrayNode();
-            TopicNames.listed(clients, call).forEach(names::add);
-            return Json.answer(200, Format.PLAIN, names);
+            TopicNames.list(clients, call).forEach(names::add);
+            return Json.response(200, Format.PLAIN, names);
         }, TopicNames.INTERNAL);
-        routes.on("GET", "/topics/*", (_, path) -> Json.answer(200, Format.PLAIN, topic(path.getFirst())));
-        routes.on("GET", "/topics/*/partitions", (_, path) -> Json.answer(200, Format.PLAIN, partitions(described(path.getFirst()))));
-        routes.on("GET", PARTITION, (_, path) -> Json.answer(200, Format.PLAIN, partition(path.getFirst(), path.get(1))));
+        routes.on("GET", "/topics/*", (_, path) -> Json.response(200, Format.PLAIN, topic(path.getFirst())));
+        routes.on("GET", "/topics/*/partitions", (_, path) -> Json.response(200, Format.PLAIN, partitions(describe(path.getFirst()))));
+        routes.on("GET", PARTITION, (_, path) -> Json.response(200, Format.PLAIN, partition(path.getFirst(), path.get(1))));
         routes.on("GET", PARTITION + "/offsets", (_, path) -> {
             TopicPartition partition = new TopicPartition(path.getFirst(), partition(path.getFirst(), path.get(1)).path("partition").asInt());
-            return Json.answer(200, Format.PLAIN, Json.object().put("beginning_offset", offset(partition, OffsetSpec.earliest()))
+            return Json.response(200, Format.PLAIN, Json.object().put("beginning_offset", offset(partition, OffsetSpec.earliest()))
                     .put("end_offset", offset(partition, OffsetSpec.latest())));
         });
         routes.on("GET", "/brokers", (_, _) -> {
-            ObjectNode answer = Json.object();
-            KafkaClients.got(clients.admin().describeCluster().nodes()).stream().map(Node::id).sorted().forEach(answer.withArray("brokers")::add);
-            return Json.answer(200, Format.PLAIN, answer);
+            ObjectNode response = Json.object();
+            KafkaClients.await(clients.admin().describeCluster().nodes()).stream().map(Node::id).sorted().forEach(response.withArray("brokers")::add);
+            return Json.response(200, Format.PLAIN, response);
         });
     }
 
     private JsonNode partition(String topic, String number) throws InterruptedException {
-        JsonNode found = partitions(described(topic)).get(ProxyRoutes.partition(number));
+        JsonNode found = partitions(describe(topic)).get(ProxyRoutes.partition(number));
         if (found == null) {
             throw new ProxyError(ProxyError.NO_PARTITION, "topic " + topic + " has no partition " + number);
         }
         return found;
     }
 
-    private long offset(TopicPartition partition, OffsetSpec which) throws InterruptedException {
-        return KafkaClients.got(clients.admin().listOffsets(Map.of(partition, which)).partitionResult(partition)).offset();
+    private long offset(TopicPartition partition, OffsetSpec spec) throws InterruptedException {
+        return KafkaClients.await(clients.admin().listOffsets(Map.of(partition, spec)).partitionResult(partition)).offset();
     }
 
-    private TopicDescription described(String topic) throws InterruptedException {
-        return KafkaClients.got(clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic));
+    private TopicDescription describe(String topic) throws InterruptedException {
+        return KafkaClients.await(clients.admin().describeTopics(List.of(topic)).topicNameValues().get(topic));
     }
 
     private ObjectNode topic(String name) throws InterruptedException {
-        ObjectNode answer = Json.object().put("name", name);
-        TopicDescription topic = described(name);
-        ObjectNode configs = answer.putObject("configs");
+        ObjectNode response = Json.object().put("name", name);
+        TopicDescription topic = describe(name);
+        ObjectNode configs = response.putObject("configs");
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-        for (ConfigEntry entry : KafkaClients.got(clients.admin().describeConfigs(List.of(resource)).all()).get(resource).entries()) {
+        for (ConfigEntry entry : KafkaClients.await(clients.admin().describeConfigs(List.of(resource)).all()).get(resource).entries()) {
             configs.put(entry.name(), entry.value());
         }
-        answer.set("partitions", partitions(topic));
-        return answer;
+        response.set("partitions", partitions(topic));
+        return response;
     }
 
     private static ArrayNode partitions(TopicDescription topic) {

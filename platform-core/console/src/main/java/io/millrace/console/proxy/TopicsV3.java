@@ -39,62 +39,62 @@ final class TopicsV3 {
         this.cluster = cluster;
     }
 
-    void serve(ProxyRoutes routes) {
+    void register(ProxyRoutes routes) {
         routes.on("GET", "/v3/clusters", (call, _) -> {
             ObjectNode list = cluster.list("KafkaClusterList", call);
             list.withObjectProperty("metadata").put("self", call.baseUrl() + "/v3/clusters");
             list.withArray("data").add(cluster(call));
-            return Json.answer(list);
+            return Json.response(list);
         });
         routes.on("GET", CLUSTER, (call, path) -> {
             cluster.check(path.getFirst());
-            return Json.answer(cluster(call));
+            return Json.response(cluster(call));
         });
         routes.on("GET", CLUSTER + "/topics", (call, path) -> {
             cluster.check(path.getFirst());
             ObjectNode list = cluster.list("KafkaTopicList", call, "topics");
-            Map<String, KafkaFuture<TopicDescription>> topics = new TreeMap<>(clients.admin().describeTopics(TopicNames.listed(clients, call), options(call)).topicNameValues());
+            Map<String, KafkaFuture<TopicDescription>> topics = new TreeMap<>(clients.admin().describeTopics(TopicNames.list(clients, call), options(call)).topicNameValues());
             for (KafkaFuture<TopicDescription> topic : topics.values()) {
                 try {
-                    list.withArray("data").add(topic(call, KafkaClients.got(topic)));
+                    list.withArray("data").add(topic(call, KafkaClients.await(topic)));
                 } catch (UnknownTopicOrPartitionException _) {
                     // Deleted since it was listed.
                 }
             }
-            return Json.answer(list);
+            return Json.response(list);
         }, TopicNames.INTERNAL, LIST_OPERATIONS, OPERATIONS);
         routes.withBody("POST", CLUSTER + "/topics", (call, path) -> create(call, path.getFirst()));
-        routes.on("GET", TOPIC, (call, path) -> Json.answer(topic(call, found(call, path))), LIST_OPERATIONS, OPERATIONS);
+        routes.on("GET", TOPIC, (call, path) -> Json.response(topic(call, describe(call, path))), LIST_OPERATIONS, OPERATIONS);
         routes.on("DELETE", TOPIC, (_, path) -> delete(path.getFirst(), path.get(1)));
         routes.on("GET", TOPIC + "/partitions", (call, path) -> {
             ObjectNode list = cluster.list("KafkaPartitionList", call, "topics", path.get(1), "partitions");
-            found(call, path).partitions().forEach(partition -> list.withArray("data").add(partition(call, path.get(1), partition)));
-            return Json.answer(list);
+            describe(call, path).partitions().forEach(partition -> list.withArray("data").add(partition(call, path.get(1), partition)));
+            return Json.response(list);
         });
         routes.on("GET", "/v3/clusters/*/topics/*/partitions/*", (call, path) -> {
             int number = ProxyRoutes.partition(path.get(2));
-            return Json.answer(found(call, path).partitions().stream().filter(partition -> partition.partition() == number).findFirst()
+            return Json.response(describe(call, path).partitions().stream().filter(partition -> partition.partition() == number).findFirst()
                     .map(partition -> partition(call, path.get(1), partition))
                     .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "topic " + path.get(1) + " has no partition " + number)));
         });
         routes.on("GET", TOPIC + "/configs", (call, path) -> {
             ObjectNode list = cluster.list("KafkaTopicConfigList", call, "topics", path.get(1), "configs");
             configs(path).entries().stream().sorted(Comparator.comparing(ConfigEntry::name)).forEach(entry -> list.withArray("data").add(config(call, path.get(1), entry)));
-            return Json.answer(list);
+            return Json.response(list);
         });
         routes.on("GET", "/v3/clusters/*/topics/*/configs/*", (call, path) -> {
             ConfigEntry entry = configs(path).get(path.get(2));
             if (entry == null) {
                 throw new ProxyError(ProxyError.NOT_FOUND, "topic " + path.get(1) + " has no setting " + path.get(2));
             }
-            return Json.answer(config(call, path.get(1), entry));
+            return Json.response(config(call, path.get(1), entry));
         });
     }
 
     private Config configs(List<String> path) throws InterruptedException {
         cluster.check(path.getFirst());
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, path.get(1));
-        return KafkaClients.got(clients.admin().describeConfigs(List.of(resource)).values().get(resource));
+        return KafkaClients.await(clients.admin().describeConfigs(List.of(resource)).values().get(resource));
     }
 
     private ObjectNode config(HttpCall call, String topic, ConfigEntry entry) {
@@ -105,18 +105,18 @@ final class TopicsV3 {
 
     private HttpAnswer create(HttpCall call, String id) throws IOException, InterruptedException {
         cluster.check(id);
-        NewTopicV3 asked = NewTopicV3.of(RequestParser.single(call.body()));
-        String name = asked.topic().name();
-        CreateTopicsResult result = clients.admin().createTopics(List.of(asked.topic()), new CreateTopicsOptions().validateOnly(asked.validateOnly()));
-        KafkaClients.got(result.all());
+        NewTopicV3 request = NewTopicV3.of(RequestParser.single(call.body()));
+        String name = request.topic().name();
+        CreateTopicsResult result = clients.admin().createTopics(List.of(request.topic()), new CreateTopicsOptions().validateOnly(request.validateOnly()));
+        KafkaClients.await(result.all());
         ObjectNode topic;
         try {
-            topic = topic(call, name, false, KafkaClients.got(result.replicationFactor(name)), KafkaClients.got(result.numPartitions(name)));
+            topic = topic(call, name, false, KafkaClients.await(result.replicationFactor(name)), KafkaClients.await(result.numPartitions(name)));
         } catch (ApiException _) {
             // The cluster tells these only to a user who may read the topic's settings.
-            topic = topic(call, name, false, Math.max(0, asked.topic().replicationFactor()), Math.max(0, asked.topic().numPartitions()));
+            topic = topic(call, name, false, Math.max(0, request.topic().replicationFactor()), Math.max(0, request.topic().numPartitions()));
         }
-        return new HttpAnswer(asked.validateOnly() ? 200 : 201, Map.of("Content-Type", "application/json", "Location", cluster.url(call, "topics", name)), Json.bytes(topic));
+        return new HttpAnswer(request.validateOnly() ? 200 : 201, Map.of("Content-Type", "application/json", "Location", cluster.url(call, "topics", name)), Json.bytes(topic));
     }
 
     private HttpAnswer delete(String id, String topic) throws InterruptedException {
@@ -125,7 +125,7 @@ final class TopicsV3 {
         if (clients.broker().isForeign() && clients.platformTopics().contains(topic)) {
             throw new ProxyError(ProxyError.KAFKA_BAD_REQUEST, "topic " + topic + " is internal and cannot be deleted: it holds the state of this node's group");
         }
-        KafkaClients.got(clients.admin().deleteTopics(List.of(topic)).all());
+        KafkaClients.await(clients.admin().deleteTopics(List.of(topic)).all());
         return HttpAnswer.empty(204);
     }
 
@@ -137,9 +137,9 @@ final class TopicsV3 {
         return ProxyRoutes.flag(call, OPERATIONS) || ProxyRoutes.flag(call, LIST_OPERATIONS);
     }
 
-    private TopicDescription found(HttpCall call, List<String> path) throws InterruptedException {
+    private TopicDescription describe(HttpCall call, List<String> path) throws InterruptedException {
         cluster.check(path.getFirst());
-        return KafkaClients.got(clients.admin().describeTopics(List.of(path.get(1)), options(call)).topicNameValues().get(path.get(1)));
+        return KafkaClients.await(clients.admin().describeTopics(List.of(path.get(1)), options(call)).topicNameValues().get(path.get(1)));
     }
 
     private ObjectNode cluster(HttpCall call) {

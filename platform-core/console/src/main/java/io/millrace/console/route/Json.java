@@ -24,11 +24,11 @@ public final class Json {
         return MAPPER.createObjectNode();
     }
 
-    public static HttpAnswer answer(JsonNode body) {
-        return answer(200, "application/json", body);
+    public static HttpAnswer response(JsonNode body) {
+        return response(200, "application/json", body);
     }
 
-    public static HttpAnswer answer(int status, String type, JsonNode body) {
+    public static HttpAnswer response(int status, String type, JsonNode body) {
         return new HttpAnswer(status, Map.of("Content-Type", type, "Cache-Control", "no-store"), bytes(body));
     }
 

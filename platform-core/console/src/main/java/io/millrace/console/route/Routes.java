@@ -13,28 +13,28 @@ public final class Routes {
     public interface Handler {
 
         /** @param variables what the path has in place of each star */
-        HttpAnswer answer(HttpCall call, List<String> variables) throws Exception;
+        HttpAnswer handle(HttpCall call, List<String> variables) throws Exception;
     }
 
     private record Route(String method, List<String> path, Handler handler) {
 
-        boolean isAt(List<String> asked) {
-            if (asked.size() != path.size()) {
+        boolean matches(List<String> requestPath) {
+            if (requestPath.size() != path.size()) {
                 return false;
             }
             for (int i = 0; i < path.size(); i++) {
-                if (!path.get(i).equals("*") && !path.get(i).equals(asked.get(i))) {
+                if (!path.get(i).equals("*") && !path.get(i).equals(requestPath.get(i))) {
                     return false;
                 }
             }
             return true;
         }
 
-        List<String> variables(List<String> asked) {
+        List<String> variables(List<String> requestPath) {
             List<String> variables = new ArrayList<>();
             for (int i = 0; i < path.size(); i++) {
                 if (path.get(i).equals("*")) {
-                    variables.add(asked.get(i));
+                    variables.add(requestPath.get(i));
                 }
             }
             return variables;
@@ -49,12 +49,12 @@ public final class Routes {
         return this;
     }
 
-    public HttpAnswer answer(HttpCall call) throws Exception {
+    public HttpAnswer dispatch(HttpCall call) throws Exception {
         TreeSet<String> methods = new TreeSet<>();
         for (Route route : routes) {
-            if (route.isAt(call.path())) {
+            if (route.matches(call.path())) {
                 if (route.method().equals(call.method())) {
-                    return route.handler().answer(call, route.variables(call.path()));
+                    return route.handler().handle(call, route.variables(call.path()));
                 }
                 methods.add(route.method());
             }

@@ -26,7 +26,7 @@ class AclJsonTest {
     }
 
     @Test
-    void whatWouldMatchManyIsRejectedByName() {
+    void wildcardFiltersAreRejectedByFieldName() {
         AclJson.of(ACL).fieldNames().forEachRemaining(field -> {
             ObjectNode without = AclJson.of(ACL).without(field);
             assertThatThrownBy(() -> AclJson.parse(without)).hasMessageContaining(field);

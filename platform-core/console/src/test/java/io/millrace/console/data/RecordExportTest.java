@@ -26,14 +26,14 @@ class RecordExportTest {
     @RepeatedTest(20)
     void chunksHaveEveryMatchOfTheRangeOnceAndInOrder(RepetitionInfo repetition) throws Exception {
         Random random = new Random(Seed.get() * 1000 + repetition.getCurrentRepetition());
-        LogInMemory log = LogInMemory.random(random);
-        Scan.Selection selection = random.nextBoolean() ? Scan.Selection.ALL : LogInMemory.withKey("7");
-        Map<TopicPartition, Long> until = new HashMap<>(log.ends());
-        until.replaceAll((partition, end) -> Math.max(log.begins().get(partition), end - 5));
+        InMemoryLog log = InMemoryLog.random(random);
+        Scan.Selection selection = random.nextBoolean() ? Scan.Selection.ALL : InMemoryLog.withKey("7");
+        Map<TopicPartition, Long> until = new HashMap<>(log.endOffsets());
+        until.replaceAll((partition, end) -> Math.max(log.startOffsets().get(partition), end - 5));
         int chars = 500 + random.nextInt(10_000);
 
         List<JsonNode> lines = new ArrayList<>();
-        Map<TopicPartition, Long> cursor = new HashMap<>(log.begins());
+        Map<TopicPartition, Long> cursor = new HashMap<>(log.startOffsets());
         JsonNode chunk;
         do {
             chunk = RecordExport.chunk(log.consumer(), selection, cursor, until, chars, System.nanoTime() + Duration.ofSeconds(30).toNanos());
@@ -43,13 +43,13 @@ class RecordExportTest {
             }
             for (String entry : chunk.path("after").asText().split(",", -1)) {
                 String[] parts = entry.split(":", 2);
-                cursor.put(new TopicPartition(LogInMemory.TOPIC, Integer.parseInt(parts[0])), Long.valueOf(parts[1]));
+                cursor.put(new TopicPartition(InMemoryLog.TOPIC, Integer.parseInt(parts[0])), Long.valueOf(parts[1]));
             }
         } while (chunk.path("more").asBoolean());
 
         for (TopicPartition partition : until.keySet()) {
             assertThat(lines.stream().filter(line -> line.path("partition").asInt() == partition.partition()).map(line -> line.path("offset").asLong()))
-                    .containsExactlyElementsOf(selection.of(log.records().get(partition)).stream().map(ConsumerRecord::offset)
+                    .containsExactlyElementsOf(selection.filter(log.records().get(partition)).stream().map(ConsumerRecord::offset)
                             .filter(offset -> offset < until.get(partition)).toList());
         }
     }

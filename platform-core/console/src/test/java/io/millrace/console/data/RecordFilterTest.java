@@ -27,7 +27,7 @@ class RecordFilterTest {
     }
 
     @Test
-    void textIsFoundBehindTheEscapesOfJsonWriters() {
+    void textIsFoundDespiteJsonEscapes() {
         assertThat(finds("Zürich", "{\"city\": \"Z\\u00fcrich\"}")).as("Python").isTrue();
         assertThat(finds("😀", "\"\\ud83d\\ude00\"")).as("a surrogate pair").isTrue();
         assertThat(finds("https://a/b", "\"https:\\/\\/a\\/b\"")).as("PHP").isTrue();
@@ -79,7 +79,7 @@ class RecordFilterTest {
     }
 
     @Test
-    void aKeyMatchesWholeAndWithItsCase() {
+    void aKeyMatchIsExactAndCaseSensitive() {
         assertThat(isKey("c1", "c1")).isTrue();
         assertThat(isKey("c1", "c10")).isFalse();
         assertThat(isKey("c1", "C1")).isFalse();

@@ -24,12 +24,12 @@ class ScanTest {
     @RepeatedTest(50)
     void pagesHaveEveryMatchOnceAndInTheOrderOfItsPartitionWhateverTheTimestamps(RepetitionInfo repetition) throws Exception {
         Random random = new Random(Seed.get() * 1000 + repetition.getCurrentRepetition());
-        LogInMemory log = LogInMemory.random(random);
+        InMemoryLog log = InMemoryLog.random(random);
         int limit = 1 + random.nextInt(60);
-        Scan.Selection selection = random.nextBoolean() ? Scan.Selection.ALL : LogInMemory.withKey("7");
+        Scan.Selection selection = random.nextBoolean() ? Scan.Selection.ALL : InMemoryLog.withKey("7");
 
         List<ConsumerRecord<byte[], byte[]>> newestFirst = new ArrayList<>();
-        Map<TopicPartition, Long> cursor = log.ends();
+        Map<TopicPartition, Long> cursor = log.endOffsets();
         Scan scan;
         do {
             scan = scan(log, selection, limit);
@@ -48,7 +48,7 @@ class ScanTest {
         } while (scan.hasNewer());
 
         for (var partition : log.records().entrySet()) {
-            List<ConsumerRecord<byte[], byte[]>> expected = selection.of(partition.getValue());
+            List<ConsumerRecord<byte[], byte[]>> expected = selection.filter(partition.getValue());
             int number = partition.getKey().partition();
             assertThat(newestFirst.reversed().stream().filter(record -> record.partition() == number)).containsExactlyElementsOf(expected);
             assertThat(oldestFirst.stream().filter(record -> record.partition() == number)).containsExactlyElementsOf(expected);
@@ -57,26 +57,26 @@ class ScanTest {
 
     @Test
     void oneSearchFindsARecordFarFromTheEnd() throws Exception {
-        TopicPartition partition = new TopicPartition(LogInMemory.TOPIC, 0);
-        LogInMemory log = new LogInMemory(Map.of(partition, IntStream.range(0, 1000).mapToObj(i -> LogInMemory.record(0, i, i, "k" + i)).toList()),
+        TopicPartition partition = new TopicPartition(InMemoryLog.TOPIC, 0);
+        InMemoryLog log = new InMemoryLog(Map.of(partition, IntStream.range(0, 1000).mapToObj(i -> InMemoryLog.record(0, i, i, "k" + i)).toList()),
                 Map.of(partition, 0L), Map.of(partition, 1000L));
-        Scan scan = scan(log, LogInMemory.withKey("k3"), 50);
-        scan.backwards(log.ends());
+        Scan scan = scan(log, InMemoryLog.withKey("k3"), 50);
+        scan.backwards(log.endOffsets());
         assertThat(scan.found()).extracting(ConsumerRecord::offset).containsExactly(3L);
     }
 
     @Test
     void timestampsMergePartitions() throws Exception {
-        TopicPartition first = new TopicPartition(LogInMemory.TOPIC, 0);
-        TopicPartition second = new TopicPartition(LogInMemory.TOPIC, 1);
-        LogInMemory log = new LogInMemory(Map.of(first, List.of(LogInMemory.record(0, 0, 10, ""), LogInMemory.record(0, 1, 30, "")),
-                second, List.of(LogInMemory.record(1, 0, 20, ""), LogInMemory.record(1, 1, 40, ""))), Map.of(first, 0L, second, 0L), Map.of(first, 2L, second, 2L));
+        TopicPartition first = new TopicPartition(InMemoryLog.TOPIC, 0);
+        TopicPartition second = new TopicPartition(InMemoryLog.TOPIC, 1);
+        InMemoryLog log = new InMemoryLog(Map.of(first, List.of(InMemoryLog.record(0, 0, 10, ""), InMemoryLog.record(0, 1, 30, "")),
+                second, List.of(InMemoryLog.record(1, 0, 20, ""), InMemoryLog.record(1, 1, 40, ""))), Map.of(first, 0L, second, 0L), Map.of(first, 2L, second, 2L));
         Scan scan = scan(log, Scan.Selection.ALL, 50);
-        scan.backwards(log.ends());
+        scan.backwards(log.endOffsets());
         assertThat(scan.found()).extracting(ConsumerRecord::timestamp).containsExactly(40L, 30L, 20L, 10L);
     }
 
-    private static Scan scan(LogInMemory log, Scan.Selection selection, int limit) {
-        return new Scan(log.consumer(), selection, limit, log.begins(), log.ends(), System.nanoTime() + Duration.ofSeconds(30).toNanos());
+    private static Scan scan(InMemoryLog log, Scan.Selection selection, int limit) {
+        return new Scan(log.consumer(), selection, limit, log.startOffsets(), log.endOffsets(), System.nanoTime() + Duration.ofSeconds(30).toNanos());
     }
 }

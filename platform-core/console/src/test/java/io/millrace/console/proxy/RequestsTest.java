@@ -44,7 +44,7 @@ class RequestsTest {
         return RecordsV2.parse(body(json), Format.JSON, "t", null).getFirst();
     }
 
-    private static void assertRefused(int code, String named, ThrowingCallable request) {
+    private static void assertRejected(int code, String named, ThrowingCallable request) {
         assertThatThrownBy(request).hasMessageContaining(named)
                 .isInstanceOfSatisfying(ProxyError.class, error -> assertThat(error.code()).isEqualTo(code));
     }
@@ -75,11 +75,11 @@ class RequestsTest {
     }
 
     @Test
-    void aDamagedRequestIsTakenOrRefusedAndNeverFailsOtherwise() throws IOException {
+    void aCorruptRequestIsAcceptedOrRejectedAndNeverCrashes() throws IOException {
         Random random = new Random(Seed.get());
         String whole = "{\"partition_id\":1,\"timestamp\":\"2026-02-05T19:14:42Z\",\"headers\":[{\"name\":\"a\","
                 + "\"value\":\"YQ==\"}],\"key\":{\"type\":\"STRING\",\"data\":\"k\"},\"value\":{\"data\":[1.5,{}]}}";
-        int refused = 0;
+        int rejected = 0;
         for (int i = 0; i < 1000; i++) {
             int from = random.nextInt(whole.length());
             int to = Math.min(whole.length(), from + random.nextInt(12));
@@ -87,21 +87,21 @@ class RequestsTest {
                 v3(whole.substring(0, from) + (random.nextBoolean() ? value(random, 1) : "") + whole.substring(to));
             } catch (ProxyError error) {
                 assertThat(ProxyError.status(error.code())).isBetween(400, 422);
-                refused++;
+                rejected++;
             }
         }
-        assertThat(refused).isBetween(1, 999);
+        assertThat(rejected).isBetween(1, 999);
     }
 
     @Test
-    void textThatIsNoJsonIsReadAsAString() {
+    void textThatIsNotJsonIsReadAsAString() {
         for (String text : List.of("", " ", "k1", "1 2", "{\"a\":", "\"\\x\"", "1],[2")) {
             assertThat(Format.JSON.read(text.getBytes(UTF_8), "").textValue()).isEqualTo(text);
         }
     }
 
     @Test
-    void aRecordInAWrongFormIsRefusedByTheNameOfTheField() {
+    void aMalformedRecordIsRejectedByFieldName() {
         Map.of("{\"value\": {\"name\": \"x\"}}", "\"name\" in value",
                 "{\"key\": \"k\", \"value\": \"text\"}", "key must be a JSON object",
                 "{\"records\": [{\"value\": 1}]}", "Unrecognized field \"records\"",
@@ -112,34 +112,34 @@ class RequestsTest {
                 "{\"headers\": {\"a\": \"YQ==\"}}", "headers must be a list",
                 "{\"partition_id\": 4294967296}", "partition_id",
                 "{\"timestamp\": 1.5}", "timestamp")
-                .forEach((request, named) -> assertRefused(400, named, () -> v3(request)));
-        assertRefused(422, "\"vlaue\" in records[0]", () -> v2("{\"records\": [{\"key\": 1, \"vlaue\": 2}]}"));
-        assertRefused(422, "value_schema_id", () -> v2("{\"value_schema_id\": 7, \"records\": [{\"value\": 2}]}"));
+                .forEach((request, named) -> assertRejected(400, named, () -> v3(request)));
+        assertRejected(422, "\"vlaue\" in records[0]", () -> v2("{\"records\": [{\"key\": 1, \"vlaue\": 2}]}"));
+        assertRejected(422, "value_schema_id", () -> v2("{\"value_schema_id\": 7, \"records\": [{\"value\": 2}]}"));
     }
 
     @Test
-    void aTombstoneCanStillBeAskedFor() throws IOException {
+    void aTombstoneCanBeProduced() throws IOException {
         assertThat(v3("{\"key\": {\"data\": 1}, \"value\": {\"type\": \"JSON\", \"data\": null}}").value()).isNull();
         assertThat(v3("{\"key\": {\"data\": 1, \"subject\": null}}").value()).isNull();
         assertThat(v2("{\"key_schema\": null, \"records\": [{\"key\": 1, \"value\": null}]}").value()).isNull();
     }
 
     @Test
-    void aConsumersSettingsAreHonouredOrRefused() throws IOException {
+    void consumerSettingsAreHonouredOrRejected() throws IOException {
         ConsumerSettings settings = ConsumerSettings.of(
                 json("{\"name\": null, \"fetch.min.bytes\": -1, \"consumer.request.timeout.ms\": \"300\"}"));
         assertThat(settings).isEqualTo(new ConsumerSettings(null, Format.BINARY, true, Duration.ofMillis(300), Map.of()));
-        assertRefused(42204, "auto.commit.enable", () -> ConsumerSettings.of(json("{\"auto.commit.enable\": \"no\"}")));
+        assertRejected(42204, "auto.commit.enable", () -> ConsumerSettings.of(json("{\"auto.commit.enable\": \"no\"}")));
     }
 
     @Test
-    void aNewTopicsFieldsAreHonouredOrRefused() throws IOException {
+    void newTopicFieldsAreHonouredOrRejected() throws IOException {
         for (String assignments : List.of("{\"0\": [2, 1]}", "[{\"partition_id\": 0, \"broker_ids\": [2, 1]}]")) {
             assertThat(NewTopicV3.of(json("{\"topic_name\": \"t\", \"replicas_assignments\": " + assignments + "}"))
                     .topic().replicasAssignments()).isEqualTo(Map.of(0, List.of(2, 1)));
         }
-        assertRefused(422, "replication_factor",
+        assertRejected(422, "replication_factor",
                 () -> NewTopicV3.of(json("{\"topic_name\": \"t\", \"replication_factor\": 65537}")));
-        assertRefused(422, "\"partitions\"", () -> NewTopicV3.of(json("{\"topic_name\": \"t\", \"partitions\": 3}")));
+        assertRejected(422, "\"partitions\"", () -> NewTopicV3.of(json("{\"topic_name\": \"t\", \"partitions\": 3}")));
     }
 }

@@ -20,10 +20,10 @@ public final class SessionResource implements HttpResource {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final Entrance entrance;
+    private final RestAuthorizer authorizer;
 
-    public SessionResource(Entrance entrance) {
-        this.entrance = entrance;
+    public SessionResource(RestAuthorizer authorizer) {
+        this.authorizer = authorizer;
     }
 
     @Override
@@ -37,27 +37,27 @@ public final class SessionResource implements HttpResource {
             throw new HttpError(404, "no resource at /" + String.join("/", call.path()));
         }
         return switch (call.method()) {
-            case "GET" -> told(call);
-            case "POST" -> begun(call);
-            case "DELETE" -> new HttpAnswer(204, entrance.endSession(call.headers()), new byte[0]);
+            case "GET" -> describe(call);
+            case "POST" -> logIn(call);
+            case "DELETE" -> new HttpAnswer(204, authorizer.endSession(call.headers()), new byte[0]);
             default -> throw new HttpError(405, "method " + call.method() + " is not allowed at /session; use GET, POST or DELETE");
         };
     }
 
-    private HttpAnswer told(HttpCall call) throws IOException {
-        ObjectNode answer = JSON.createObjectNode().put("login", entrance.isClosed());
-        entrance.user(call.headers()).ifPresentOrElse(user -> answer.put("user", user), () -> answer.putNull("user"));
-        return new HttpAnswer(200, Map.of("Content-Type", "application/json", "Cache-Control", "no-store"), JSON.writeValueAsBytes(answer));
+    private HttpAnswer describe(HttpCall call) throws IOException {
+        ObjectNode response = JSON.createObjectNode().put("login", authorizer.isSecured());
+        authorizer.user(call.headers()).ifPresentOrElse(user -> response.put("user", user), () -> response.putNull("user"));
+        return new HttpAnswer(200, Map.of("Content-Type", "application/json", "Cache-Control", "no-store"), JSON.writeValueAsBytes(response));
     }
 
-    private HttpAnswer begun(HttpCall call) throws IOException {
-        if (!entrance.isClosed()) {
+    private HttpAnswer logIn(HttpCall call) throws IOException {
+        if (!authorizer.isSecured()) {
             throw new HttpError(409, "this node is unsecured and needs no login");
         }
         try {
             JsonNode body = JSON.readTree(call.body());
             if (body != null && body.path("name").isTextual() && body.path("password").isTextual()) {
-                return new HttpAnswer(204, entrance.beginSession(body.path("name").asText(), body.path("password").asText(), call.client()), new byte[0]);
+                return new HttpAnswer(204, authorizer.beginSession(body.path("name").asText(), body.path("password").asText(), call.client()), new byte[0]);
             }
         } catch (JsonProcessingException _) {
             // Reported below without the body, which may contain a password.

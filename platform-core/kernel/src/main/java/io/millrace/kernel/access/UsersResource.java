@@ -51,14 +51,14 @@ public final class UsersResource implements HttpResource {
             case "PUT" -> {
                 try {
                     JsonNode body = body(call);
-                    List<Wish> wishes = wishes(body);
+                    List<Wish> actions = actions(body);
                     // ACLs first: if they failed last, the caller would get an error although the user exists.
-                    if (!wishes.isEmpty()) {
-                        access.allow(name, wishes);
+                    if (!actions.isEmpty()) {
+                        access.allow(name, actions);
                     }
                     access.user(name, body.path("password").asText());
-                } catch (IllegalArgumentException unacceptable) {
-                    throw new HttpError(400, unacceptable.getMessage());
+                } catch (IllegalArgumentException e) {
+                    throw new HttpError(400, e.getMessage());
                 }
                 yield HttpAnswer.empty(204);
             }
@@ -73,17 +73,17 @@ public final class UsersResource implements HttpResource {
     }
 
     /** Returns the actions that Kafka's tools grant to a producer and a consumer. */
-    private static List<Wish> wishes(JsonNode body) {
-        List<Wish> wishes = new ArrayList<>();
+    private static List<Wish> actions(JsonNode body) {
+        List<Wish> actions = new ArrayList<>();
         for (JsonNode topic : body.path("read")) {
-            wishes.add(new Wish("READ", "TOPIC", topic.asText()));
-            wishes.add(new Wish("READ", "GROUP", "*"));
+            actions.add(new Wish("READ", "TOPIC", topic.asText()));
+            actions.add(new Wish("READ", "GROUP", "*"));
         }
         for (JsonNode topic : body.path("write")) {
-            wishes.add(new Wish("WRITE", "TOPIC", topic.asText()));
-            wishes.add(new Wish("CREATE", "TOPIC", topic.asText()));
+            actions.add(new Wish("WRITE", "TOPIC", topic.asText()));
+            actions.add(new Wish("CREATE", "TOPIC", topic.asText()));
         }
-        return wishes;
+        return actions;
     }
 
     /** Runs before any change: ACLs left by a rejected request would apply to a later user of that name. */

@@ -22,7 +22,7 @@ final class ExchangeBody extends FilterInputStream implements DuplexBody {
     }
 
     /** Whether the response headers are sent, so that no other response is possible. */
-    static boolean isAnswered(HttpExchange exchange) {
+    static boolean isResponseStarted(HttpExchange exchange) {
         return exchange.getResponseCode() > 0;
     }
 

@@ -12,7 +12,7 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
-import io.millrace.kernel.access.Entrance;
+import io.millrace.kernel.access.RestAuthorizer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -53,7 +53,7 @@ public final class HttpListener implements AutoCloseable {
     private final Router router;
     private final SameOrigin sameOrigin;
     private final long largestBody;
-    private final Neighbours neighbours;
+    private final PeerNodes neighbours;
     private final Door door;
     private final HttpTraffic traffic = new HttpTraffic();
 
@@ -62,11 +62,11 @@ public final class HttpListener implements AutoCloseable {
      *
      * @param encryption null for none
      */
-    public record Door(Entrance entrance, SSLContext encryption, PublicUrl publicUrl, ListenerPolicy policy) {
+    public record Door(RestAuthorizer entrance, SSLContext encryption, PublicUrl publicUrl, ListenerPolicy policy) {
 
-        static final Door OPEN = new Door(Entrance.OPEN, null, PublicUrl.NONE);
+        static final Door OPEN = new Door(RestAuthorizer.UNSECURED, null, PublicUrl.NONE);
 
-        public Door(Entrance entrance, SSLContext encryption, PublicUrl publicUrl) {
+        public Door(RestAuthorizer entrance, SSLContext encryption, PublicUrl publicUrl) {
             this(entrance, encryption, publicUrl, ListenerPolicy.NONE);
         }
 
@@ -75,7 +75,7 @@ public final class HttpListener implements AutoCloseable {
         }
     }
 
-    private HttpListener(List<HttpServer> servers, Router router, long largestBody, Neighbours neighbours, Door door) {
+    private HttpListener(List<HttpServer> servers, Router router, long largestBody, PeerNodes neighbours, Door door) {
         this.servers = servers;
         this.router = router;
         this.largestBody = largestBody;
@@ -97,7 +97,7 @@ public final class HttpListener implements AutoCloseable {
 
     /** As above, for clients that are not taken as they come. */
     public static HttpListener open(BundleContext context, String listen, long largestBody, Door door) throws IOException {
-        HttpListener listener = new HttpListener(bind(listen, door), new Router(context), largestBody, new Neighbours(context, door.entrance().isClosed() ? door.encryption() : null, door.policy()), door);
+        HttpListener listener = new HttpListener(bind(listen, door), new Router(context), largestBody, new PeerNodes(context, door.entrance().isSecured() ? door.encryption() : null, door.policy()), door);
         listener.router.open();
         for (HttpServer server : listener.servers) {
             server.createContext("/", listener::serve).getFilters().addAll(door.policy().filters());
@@ -112,7 +112,7 @@ public final class HttpListener implements AutoCloseable {
         if (addresses.getFirst().isUnresolved()) {
             throw new IOException("http.listen=" + listen + ": host " + addresses.getFirst().getHostString() + " is unknown; use an address of this machine");
         }
-        if (door.entrance().isClosed() && door.encryption() == null && addresses.stream().anyMatch(address -> !address.getAddress().isLoopbackAddress())) {
+        if (door.entrance().isSecured() && door.encryption() == null && addresses.stream().anyMatch(address -> !address.getAddress().isLoopbackAddress())) {
             throw new IOException("http.listen=" + listen + " would make clients send their passwords over the network unencrypted;"
                     + " set http.encrypt=true, or use a loopback address such as 127.0.0.1:8083");
         }
@@ -169,7 +169,7 @@ public final class HttpListener implements AutoCloseable {
         return door.scheme() + ListenAddress.text(servers.getFirst().getAddress(), host);
     }
 
-    public Neighbours neighbours() {
+    public PeerNodes neighbours() {
         return neighbours;
     }
 
@@ -190,7 +190,7 @@ public final class HttpListener implements AutoCloseable {
         try (exchange) {
             Routed routed = new Routed();
             HttpAnswer answer = answerTo(exchange, routed);
-            if (!ExchangeBody.isAnswered(exchange)) {
+            if (!ExchangeBody.isResponseStarted(exchange)) {
                 answer(exchange, answer);
             }
             String method = METHODS.contains(exchange.getRequestMethod()) ? exchange.getRequestMethod() : "other";
@@ -225,11 +225,11 @@ public final class HttpListener implements AutoCloseable {
             String right = method.equals("HEAD") ? "GET" : method;
             String host = exchange.getRemoteAddress().getAddress().getHostAddress();
             if (exchange instanceof HttpsExchange encrypted && door.entrance().isNode(encrypted.getSSLSession())) {
-                door.entrance().admitNode(right, target.path(), target.query(), host);
+                door.entrance().auditNodeRequest(right, target.path(), target.query(), host);
             } else {
                 headers.put(HttpCall.CLIENT, host);
                 headers.remove(HttpCall.CALLER);
-                door.entrance().check(right, target.path(), target.query(), headers, host).ifPresent(caller -> headers.put(HttpCall.CALLER, caller));
+                door.entrance().authorize(right, target.path(), target.query(), headers, host).ifPresent(caller -> headers.put(HttpCall.CALLER, caller));
             }
             HttpResource resource = router.route(target.path(), browses(method, headers))
                     .orElseThrow(() -> nothingAt("/" + String.join("/", target.path())));
@@ -277,7 +277,7 @@ public final class HttpListener implements AutoCloseable {
     private HttpAnswer elsewhere(String duty, URI target, HttpCall call) throws InterruptedException {
         neighbours.isFromNode(call.headers());
         Cluster cluster = duty == null ? null : neighbours.cluster();
-        return cluster == null ? null : new Forwarding(neighbours).answer(duty, cluster, target, call);
+        return cluster == null ? null : new RequestForwarder(neighbours).forward(duty, cluster, target, call);
     }
 
     /** Before everything has started, nobody may take what is still to come for missing. */

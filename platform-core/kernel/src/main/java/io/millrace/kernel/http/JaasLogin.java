@@ -73,7 +73,7 @@ final class JaasLogin {
             return false;
         }
         try (var _ = PluginScope.of(modules)) {
-            new LoginContext(ENTRY, null, callbacks -> answer(callbacks, credentials), configuration).login();
+            new LoginContext(ENTRY, null, callbacks -> handleCallbacks(callbacks, credentials), configuration).login();
             return true;
         } catch (LoginException | RuntimeException e) {
             LOG.debug("REST login failed", e);
@@ -93,7 +93,7 @@ final class JaasLogin {
         }
     }
 
-    private static void answer(Callback[] callbacks, String[] credentials) throws UnsupportedCallbackException {
+    private static void handleCallbacks(Callback[] callbacks, String[] credentials) throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
             switch (callback) {
                 case NameCallback name -> name.setName(credentials[0]);

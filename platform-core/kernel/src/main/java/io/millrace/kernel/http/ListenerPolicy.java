@@ -25,8 +25,8 @@ public interface ListenerPolicy {
     }
 
     /** The TLS context for requests to other nodes; null for the JDK's default. */
-    default SSLContext nodeClient(SSLContext otherwise) {
-        return otherwise;
+    default SSLContext nodeClient(SSLContext defaultContext) {
+        return defaultContext;
     }
 
     /** Returns the address for requests to a node, given the address that the node has published. */

@@ -23,19 +23,19 @@ import javax.net.ssl.SSLContext;
 /** The HTTP client for node-to-node requests. Turns connection failures into readable messages. Thread-safe. */
 final class NodeClient implements AutoCloseable {
 
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
     /** Longer than a normal pause of a healthy node. */
-    private static final Duration SIGN_LIMIT = Duration.ofSeconds(3);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
     /** Uses HTTP/1.1, because the server cannot upgrade and would be asked to each time. Bypasses proxies. */
     private final HttpClient client;
-    private final Duration patience;
-    private final Duration signLimit;
+    private final Duration probeInterval;
+    private final Duration probeTimeout;
 
     /** @param certificates null for the JDK's default trust store */
     NodeClient(SSLContext certificates) {
-        this(certificates, PATIENCE, SIGN_LIMIT);
+        this(certificates, PROBE_INTERVAL, PROBE_TIMEOUT);
     }
 
     /**
@@ -43,63 +43,63 @@ final class NodeClient implements AutoCloseable {
      * @param probeInterval the wait for a response before each liveness probe
      * @param probeTimeout  the timeout of a liveness probe
      */
-    NodeClient(SSLContext certificates, Duration patience, Duration signLimit) {
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT).proxy(HttpClient.Builder.NO_PROXY);
+    NodeClient(SSLContext certificates, Duration probeInterval, Duration probeTimeout) {
+        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT).proxy(HttpClient.Builder.NO_PROXY);
         this.client = (certificates == null ? builder : builder.sslContext(certificates)).build();
-        this.patience = patience;
-        this.signLimit = signLimit;
+        this.probeInterval = probeInterval;
+        this.probeTimeout = probeTimeout;
     }
 
     /**
      * @param node    the node's name for messages
      * @param timeout applies to a live node; a request to a node that fails a probe, such as a paused one, ends earlier
      */
-    HttpResponse<byte[]> send(String node, String address, String method, String target, Map<String, String> headers, BodyPublisher body, Duration limit)
+    HttpResponse<byte[]> send(String node, String address, String method, String target, Map<String, String> headers, BodyPublisher body, Duration timeout)
             throws IOException, InterruptedException {
         String url = (address.contains("://") ? "" : "http://") + address;
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + target)).timeout(limit).method(method, body);
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + target)).timeout(timeout).method(method, body);
         headers.forEach(request::setHeader);
-        CompletableFuture<HttpResponse<byte[]>> answer = client.sendAsync(request.build(), BodyHandlers.ofByteArray());
+        CompletableFuture<HttpResponse<byte[]>> response = client.sendAsync(request.build(), BodyHandlers.ofByteArray());
         try {
             while (true) {
                 try {
-                    return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-                } catch (TimeoutException slow) {
-                    if (!answer.isDone() && !lives(url)) {
-                        throw new IOException(node + " stopped responding at " + address, slow);
+                    return response.get(probeInterval.toMillis(), TimeUnit.MILLISECONDS);
+                } catch (TimeoutException e) {
+                    if (!response.isDone() && !isAlive(url)) {
+                        throw new IOException(node + " stopped responding at " + address, e);
                     }
                 }
             }
-        } catch (ExecutionException failed) {
-            throw told(node, address, failed.getCause());
+        } catch (ExecutionException e) {
+            throw describeFailure(node, address, e.getCause());
         } finally {
-            answer.cancel(true);
+            response.cancel(true);
         }
     }
 
     /** Probes with a TRACE request, which the listener rejects for every caller. Any response counts. */
-    private boolean lives(String url) throws InterruptedException {
-        HttpRequest anything = HttpRequest.newBuilder(URI.create(url + "/")).timeout(signLimit).method("TRACE", BodyPublishers.noBody()).build();
+    private boolean isAlive(String url) throws InterruptedException {
+        HttpRequest probe = HttpRequest.newBuilder(URI.create(url + "/")).timeout(probeTimeout).method("TRACE", BodyPublishers.noBody()).build();
         try {
-            client.send(anything, BodyHandlers.discarding());
+            client.send(probe, BodyHandlers.discarding());
             return true;
-        } catch (IOException silent) {
+        } catch (IOException e) {
             return false;
         }
     }
 
-    private static IOException told(String node, String address, Throwable failure) {
+    private static IOException describeFailure(String node, String address, Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof HttpError error) {
                 throw error;
             }
         }
-        String why = switch (failure) {
+        String reason = switch (failure) {
             case HttpTimeoutException _ -> " did not respond at " + address + " in time";
             case ConnectException _ -> " is unreachable at " + address;
             default -> " did not respond at " + address + ": " + Objects.toString(failure.getMessage(), "connection lost");
         };
-        return new IOException(node + why, failure);
+        return new IOException(node + reason, failure);
     }
 
     @Override

@@ -31,7 +31,7 @@ final class NodeTokens {
     }
 
     /** Returns this node's token, after publishing its hash if necessary. */
-    String own(Cluster cluster, int self) throws IOException {
+    String localToken(Cluster cluster, int self) throws IOException {
         String name = Integer.toString(self);
         byte[] hash = hash(token);
         if (!Arrays.equals(hash, cluster.values(KIND).get(name))) {

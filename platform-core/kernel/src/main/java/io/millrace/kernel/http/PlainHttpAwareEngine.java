@@ -17,7 +17,7 @@ import javax.net.ssl.SSLSession;
 final class PlainHttpAwareEngine extends SSLEngine {
 
     private final SSLEngine tls;
-    private volatile boolean hasBegun;
+    private volatile boolean hasStarted;
     /** The unsent part of the reply to a plaintext client; null for a TLS client. */
     private volatile ByteBuffer reply;
 
@@ -28,8 +28,8 @@ final class PlainHttpAwareEngine extends SSLEngine {
 
     @Override
     public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length) throws SSLException {
-        if (!hasBegun && source.hasRemaining()) {
-            hasBegun = true;
+        if (!hasStarted && source.hasRemaining()) {
+            hasStarted = true;
             if (PlainHttpReply.isPlain(source.get(source.position()))) {
                 int consumed = source.remaining();
                 reply = ByteBuffer.wrap(PlainHttpReply.to(StandardCharsets.ISO_8859_1.decode(source).toString()));

@@ -1,6 +1,6 @@
 package io.millrace.kernel.http;
 
-import io.millrace.kernel.access.RouteRights;
+import io.millrace.kernel.access.RoutePermissions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -27,7 +27,7 @@ public final class PublicUrl {
         this.prefix = prefix;
         // A prefix such as /console is ambiguous with a route, so the proxy must strip it.
         this.stripsPrefix = !prefix.isEmpty()
-                && RouteRights.all().stream().noneMatch(route -> (route.path() + "/").startsWith(prefix + "/"));
+                && RoutePermissions.all().stream().noneMatch(route -> (route.path() + "/").startsWith(prefix + "/"));
     }
 
     /**

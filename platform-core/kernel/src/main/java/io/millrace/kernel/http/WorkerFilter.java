@@ -21,7 +21,7 @@ final class WorkerFilter extends Filter {
 
     private static final int UNAUTHORIZED = 401;
     /** Slows down password guessing. */
-    private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
+    private static final Duration FAILURE_DELAY = Duration.ofMillis(100);
 
     /**
      * @param jaas           checks users
@@ -66,8 +66,8 @@ final class WorkerFilter extends Filter {
                 authenticate(exchange.getRequestHeaders().getFirst("Authorization"));
                 restrictions.accept(exchange.getRequestURI());
             }
-        } catch (HttpError refused) {
-            refuse(exchange, refused);
+        } catch (HttpError e) {
+            reject(exchange, e);
             return;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -90,12 +90,12 @@ final class WorkerFilter extends Filter {
             throw new HttpError(UNAUTHORIZED, "authentication is required; send a user name and password (HTTP Basic)");
         }
         if (!login.accepts(authorization)) {
-            Thread.sleep(AFTER_FAILURE);
+            Thread.sleep(FAILURE_DELAY);
             throw new HttpError(UNAUTHORIZED, "wrong user name or password");
         }
     }
 
-    private static void refuse(HttpExchange exchange, HttpError error) throws IOException {
+    private static void reject(HttpExchange exchange, HttpError error) throws IOException {
         byte[] body = JsonNodeFactory.instance.objectNode().put("error_code", error.status())
                 .put("message", error.getMessage()).toString().getBytes(StandardCharsets.UTF_8);
         try (exchange) {

@@ -5,7 +5,7 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.config.NodeConfig;
 import io.millrace.api.http.HttpError;
-import io.millrace.kernel.access.Entrance;
+import io.millrace.kernel.access.RestAuthorizer;
 import io.millrace.kernel.http.HttpListener.Door;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -87,7 +87,7 @@ public final class WorkerRest implements AutoCloseable {
     }
 
     /** Opens {@code rest.listeners} and {@code admin.listeners}. */
-    public void openFurtherListeners(long largestBody) throws IOException {
+    public void openExtraListeners(long maxBodyBytes) throws IOException {
         if (login != null && tls == null) {
             LOG.warn("REST clients send their passwords unencrypted; use an https:// listener");
         }
@@ -97,10 +97,10 @@ public final class WorkerRest implements AutoCloseable {
                 if (!url.matches("https?://.*:\\d+")) {
                     throw new IOException(key + ": " + url + " is not http://HOST:PORT or https://HOST:PORT");
                 }
-                WorkerTls own = url.startsWith(HTTPS) ? WorkerTls.of(settings, (isAdmin ? "admin." : "") + TLS_PREFIX)
+                WorkerTls listenerTls = url.startsWith(HTTPS) ? WorkerTls.of(settings, (isAdmin ? "admin." : "") + TLS_PREFIX)
                         : null;
                 String address = url.substring(url.indexOf("://") + "://".length());
-                listeners.add(HttpListener.open(context, address, largestBody, door(own, isAdmin)));
+                listeners.add(HttpListener.open(context, address, maxBodyBytes, door(listenerTls, isAdmin)));
                 LOG.info("{} also at {}", isAdmin ? "/admin" : "REST interface", url);
             }
         }
@@ -108,8 +108,8 @@ public final class WorkerRest implements AutoCloseable {
 
     private Door door(WorkerTls encryption, boolean isAdmin) {
         Filter filter = new WorkerFilter(login, responseHeaders,
-                uri -> restrict(Target.of(publicUrl.local(uri)).path(), isAdmin), new Neighbours(context)::cluster);
-        return new Door(Entrance.OPEN, encryption == null ? null : encryption.server(), publicUrl,
+                uri -> restrict(Target.of(publicUrl.local(uri)).path(), isAdmin), new PeerNodes(context)::cluster);
+        return new Door(RestAuthorizer.UNSECURED, encryption == null ? null : encryption.server(), publicUrl,
                 new Policy(filter, encryption, tls, tokens));
     }
 
@@ -170,8 +170,8 @@ public final class WorkerRest implements AutoCloseable {
         }
 
         @Override
-        public SSLContext nodeClient(SSLContext otherwise) {
-            return nodeTls == null ? otherwise : nodeTls.client();
+        public SSLContext nodeClient(SSLContext defaultContext) {
+            return nodeTls == null ? defaultContext : nodeTls.client();
         }
 
         /** The advertised host name, which is the one in the node's certificate. */
@@ -182,7 +182,7 @@ public final class WorkerRest implements AutoCloseable {
 
         @Override
         public Map<String, String> nodeHeaders(Cluster cluster, int self) throws IOException {
-            return Map.of(NodeTokens.HEADER, tokens.own(cluster, self));
+            return Map.of(NodeTokens.HEADER, tokens.localToken(cluster, self));
         }
     }
 }

@@ -79,18 +79,18 @@ final class WorkerTls {
      * @throws IOException naming the setting that cannot be used
      */
     static WorkerTls of(Map<String, String> worker, String prefix) throws IOException {
-        Map<String, String> own = new TreeMap<>();
+        Map<String, String> prefixed = new TreeMap<>();
         worker.forEach((key, value) -> {
             if (key.startsWith(prefix)) {
-                own.put(key.substring(prefix.length()), value);
+                prefixed.put(key.substring(prefix.length()), value);
             }
         });
-        for (String key : own.keySet()) {
+        for (String key : prefixed.keySet()) {
             if (!KEYS.contains(key)) {
                 throw new IOException(prefix + key + " is not a setting of an HTTPS listener; correct or remove it");
             }
         }
-        return own.isEmpty() ? new WorkerTls("", worker) : new WorkerTls(prefix, own);
+        return prefixed.isEmpty() ? new WorkerTls("", worker) : new WorkerTls(prefix, prefixed);
     }
 
     SSLContext server() {
@@ -179,9 +179,9 @@ final class WorkerTls {
         return context;
     }
 
-    private String get(String key, String otherwise) {
+    private String get(String key, String defaultValue) {
         String value = settings.getOrDefault(key, "").strip();
-        return value.isEmpty() ? otherwise : value;
+        return value.isEmpty() ? defaultValue : value;
     }
 
     private List<String> list(String key) {

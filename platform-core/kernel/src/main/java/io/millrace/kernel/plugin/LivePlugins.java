@@ -9,7 +9,7 @@ import io.millrace.api.plugin.PluginManager;
 import io.millrace.kernel.archive.Limits;
 import io.millrace.kernel.guard.CarrierRelief;
 import io.millrace.kernel.guard.GuardedClasses;
-import io.millrace.kernel.http.Neighbours;
+import io.millrace.kernel.http.PeerNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +66,7 @@ public final class LivePlugins implements PluginManager, HealthCheck, AutoClosea
     }
 
     /** This node is one of several from now on; waits until the store is open. */
-    public SharedPlugins share(Neighbours neighbours) throws PluginException {
+    public SharedPlugins share(PeerNodes neighbours) throws PluginException {
         opening.await();
         changing.writeLock().lock();
         try {
@@ -192,13 +192,13 @@ public final class LivePlugins implements PluginManager, HealthCheck, AutoClosea
             result = OwnThread.call(thread, operation);
             told = shared;
             if (told != null) {
-                told.owe(name.apply(result));
+                told.markChanged(name.apply(result));
             }
         } finally {
             changing.readLock().unlock();
         }
         if (told != null) {
-            others.addAll(told.tell(name.apply(result)));
+            others.addAll(told.propagate(name.apply(result)));
         }
         return result;
     }

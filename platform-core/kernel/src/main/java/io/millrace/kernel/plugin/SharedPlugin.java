@@ -26,13 +26,13 @@ record SharedPlugin(boolean removed, Build current, List<Build> beside) {
     record Build(String version, String source, String content, String file, long size, String signature) {
 
         static Build of(StoredPlugin plugin, Path content, long size) {
-            boolean handedIn = !content.getFileName().toString().equals(plugin.file());
-            return new Build(plugin.version(), plugin.source(), handedIn ? plugin.source() : plugin.file().replaceFirst("\\.jar$", ""),
-                    handedIn ? content.getFileName().toString() : plugin.name() + "-" + plugin.version() + ".jar", size, plugin.signature());
+            boolean isUpload = !content.getFileName().toString().equals(plugin.file());
+            return new Build(plugin.version(), plugin.source(), isUpload ? plugin.source() : plugin.file().replaceFirst("\\.jar$", ""),
+                    isUpload ? content.getFileName().toString() : plugin.name() + "-" + plugin.version() + ".jar", size, plugin.signature());
         }
 
         /** Whether the stored plugin is this build, on whichever node it was built, from the upload or the bundle. */
-        boolean is(StoredPlugin stored) {
+        boolean matches(StoredPlugin stored) {
             return stored.version().equals(version)
                     && (stored.source().equals(source) || stored.source().equals(content) || stored.file().equals(content + ".jar"));
         }
@@ -43,13 +43,13 @@ record SharedPlugin(boolean removed, Build current, List<Build> beside) {
     }
 
     /** Whether a node in the given state is already in sync. */
-    boolean is(DesiredState state, String name) {
+    boolean matches(DesiredState state, String name) {
         StoredPlugin stored = state.plugins().get(name);
         if (removed || stored == null) {
             return removed && stored == null;
         }
         List<StoredPlugin> others = state.beside().stream().filter(plugin -> plugin.name().equals(name)).toList();
-        return (current == null ? stored.origin() == Origin.SHIPPED : current.is(stored)) && others.size() == beside.size()
-                && beside.stream().allMatch(build -> others.stream().anyMatch(build::is));
+        return (current == null ? stored.origin() == Origin.SHIPPED : current.matches(stored)) && others.size() == beside.size()
+                && beside.stream().allMatch(build -> others.stream().anyMatch(build::matches));
     }
 }

@@ -6,7 +6,7 @@ import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.api.health.HealthCheck;
 import io.millrace.api.plugin.PluginException;
-import io.millrace.kernel.http.Neighbours;
+import io.millrace.kernel.http.PeerNodes;
 import io.millrace.kernel.plugin.SharedPlugin.Build;
 import io.millrace.kernel.plugin.StoredPlugin.Origin;
 import java.io.IOException;
@@ -45,9 +45,9 @@ public final class SharedPlugins implements HealthCheck {
     /** Later releases may add fields. */
     private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     /** Covers a whole update, including the timeouts for stopping and starting connectors. */
-    private static final Duration FOLLOW_LIMIT = Duration.ofSeconds(90);
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(90);
     /** A change reaches the nodes at slightly different times. */
-    private static final Duration NEWS_LIMIT = Duration.ofSeconds(5);
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * The reason why a plugin on this node is out of sync.
@@ -55,40 +55,40 @@ public final class SharedPlugins implements HealthCheck {
      * @param value     the desired state that could not be applied
      * @param retriable whether a retry may succeed without operator action
      */
-    private record Failure(byte[] value, String reason, boolean passing) {}
+    private record Failure(byte[] value, String reason, boolean retriable) {}
 
     private final PluginStore store;
     private final Installation installation;
-    private final Neighbours neighbours;
+    private final PeerNodes peers;
     /** Held while reconciling, to exclude local plugin changes. */
-    private final Lock changing;
+    private final Lock changeLock;
     /** The number of unpublished local changes, by plugin name. */
-    private final Map<String, Integer> owed = new ConcurrentHashMap<>();
+    private final Map<String, Integer> unpublished = new ConcurrentHashMap<>();
     private final Map<String, Failure> failures = new ConcurrentSkipListMap<>();
     /** Serializes reconciliation, so that no file is downloaded twice. */
-    private final ReentrantLock following = new ReentrantLock();
-    private final ReentrantLock news = new ReentrantLock();
-    private final Condition changed = news.newCondition();
+    private final ReentrantLock syncLock = new ReentrantLock();
+    private final ReentrantLock signalLock = new ReentrantLock();
+    private final Condition clusterChanged = signalLock.newCondition();
 
-    SharedPlugins(PluginStore store, Installation installation, Neighbours neighbours, Lock changing) {
+    SharedPlugins(PluginStore store, Installation installation, PeerNodes peers, Lock changeLock) {
         this.store = store;
         this.installation = installation;
-        this.neighbours = neighbours;
-        this.changing = changing;
+        this.peers = peers;
+        this.changeLock = changeLock;
     }
 
     /** Records a local change, so that reconciliation does not revert it. */
-    void owe(String name) {
-        owed.merge(name, 1, Integer::sum);
+    void markChanged(String name) {
+        unpublished.merge(name, 1, Integer::sum);
     }
 
     /**
-     * Publishes a {@linkplain #owe local change} and waits until the other nodes have applied it.
+     * Publishes a {@linkplain #markChanged local change} and waits until the other nodes have applied it.
      *
      * @return an error message for each node that did not apply it
      */
-    List<String> tell(String name) {
-        Cluster cluster = neighbours.cluster();
+    List<String> propagate(String name) {
+        Cluster cluster = peers.cluster();
         if (cluster == null) {
             return List.of();
         }
@@ -101,9 +101,9 @@ public final class SharedPlugins implements HealthCheck {
         byte[] value = cluster.values(KIND).get(name);
         // A plugin name needs no URL encoding: it has only letters, digits, '.', '_' and '-'.
         String target = "/plugins/" + name + "/follow?value=" + digest(value == null ? new byte[0] : value);
-        Map<Integer, String> answers = new ConcurrentSkipListMap<>();
-        List<Thread> calls = neighbours.others().stream()
-                .map(node -> Thread.ofVirtual().start(() -> follow(node, target).ifPresent(why -> answers.put(node.id(), why)))).toList();
+        Map<Integer, String> errors = new ConcurrentSkipListMap<>();
+        List<Thread> calls = peers.others().stream()
+                .map(node -> Thread.ofVirtual().start(() -> sync(node, target).ifPresent(error -> errors.put(node.id(), error)))).toList();
         try {
             for (Thread call : calls) {
                 call.join();
@@ -112,15 +112,15 @@ public final class SharedPlugins implements HealthCheck {
             // The other nodes reconcile on their own.
             Thread.currentThread().interrupt();
         }
-        answers.values().forEach(why -> LOG.warn("plugin {} is {}", name, why));
-        return List.copyOf(answers.values());
+        errors.values().forEach(error -> LOG.warn("plugin {} is {}", name, error));
+        return List.copyOf(errors.values());
     }
 
-    private Optional<String> follow(ClusterNode node, String target) {
+    private Optional<String> sync(ClusterNode node, String target) {
         try {
-            HttpResponse<byte[]> answer = neighbours.call(node, "POST", target, Map.of(), BodyPublishers.noBody(), FOLLOW_LIMIT);
-            return answer.statusCode() / 100 == 2 ? Optional.empty() : Optional.of("not applied on " + Neighbours.name(node) + ": "
-                    + JSON.readTree(answer.body()).path("message").asText("HTTP status " + answer.statusCode()));
+            HttpResponse<byte[]> response = peers.call(node, "POST", target, Map.of(), BodyPublishers.noBody(), SYNC_TIMEOUT);
+            return response.statusCode() / 100 == 2 ? Optional.empty() : Optional.of("not applied on " + PeerNodes.name(node) + ": "
+                    + JSON.readTree(response.body()).path("message").asText("HTTP status " + response.statusCode()));
         } catch (IOException e) {
             return Optional.of("not applied on all nodes: " + e.getMessage() + "; that node will catch up when it can");
         } catch (InterruptedException e) {
@@ -130,10 +130,10 @@ public final class SharedPlugins implements HealthCheck {
     }
 
     private void publish(Cluster cluster, String name) {
-        int changes = owed.getOrDefault(name, 0);
+        int changes = unpublished.getOrDefault(name, 0);
         byte[] value;
         try {
-            value = JSON.writeValueAsBytes(shared(name));
+            value = JSON.writeValueAsBytes(desiredState(name));
         } catch (IOException e) {
             throw new IllegalStateException("the plugin's file cannot be read: " + e.getMessage(), e);
         }
@@ -141,10 +141,10 @@ public final class SharedPlugins implements HealthCheck {
             cluster.put(KIND, name, value);
         }
         failures.remove(name);
-        owed.computeIfPresent(name, (_, now) -> now == changes ? null : now - changes);
+        unpublished.computeIfPresent(name, (_, pending) -> pending == changes ? null : pending - changes);
     }
 
-    private SharedPlugin shared(String name) throws IOException {
+    private SharedPlugin desiredState(String name) throws IOException {
         DesiredState state = store.state();
         StoredPlugin current = state.plugins().get(name);
         if (current == null) {
@@ -165,12 +165,12 @@ public final class SharedPlugins implements HealthCheck {
     }
 
     /** Signals that the cluster state may have changed. Does not block. */
-    public void changed() {
-        news.lock();
+    public void onClusterChange() {
+        signalLock.lock();
         try {
-            changed.signalAll();
+            clusterChanged.signalAll();
         } finally {
-            news.unlock();
+            signalLock.unlock();
         }
     }
 
@@ -179,34 +179,34 @@ public final class SharedPlugins implements HealthCheck {
      *
      * @return whether to retry later
      */
-    public boolean follow() throws InterruptedException {
-        Cluster cluster = neighbours.cluster();
+    public boolean sync() throws InterruptedException {
+        Cluster cluster = peers.cluster();
         if (cluster == null) {
             return true;
         }
         Map<String, byte[]> values = cluster.values(KIND);
-        Set<String> untold = new HashSet<>(owed.keySet());
+        Set<String> toPublish = new HashSet<>(unpublished.keySet());
         DesiredState state = store.state();
-        state.plugins().values().stream().filter(plugin -> plugin.origin() == Origin.OPERATOR).map(StoredPlugin::name).forEach(untold::add);
-        state.beside().stream().map(StoredPlugin::name).forEach(untold::add);
-        untold.addAll(state.removed());
-        untold.removeIf(name -> values.containsKey(name) && !owed.containsKey(name));
-        boolean later = false;
-        for (String name : untold) {
+        state.plugins().values().stream().filter(plugin -> plugin.origin() == Origin.OPERATOR).map(StoredPlugin::name).forEach(toPublish::add);
+        state.beside().stream().map(StoredPlugin::name).forEach(toPublish::add);
+        toPublish.addAll(state.removed());
+        toPublish.removeIf(name -> values.containsKey(name) && !unpublished.containsKey(name));
+        boolean retry = false;
+        for (String name : toPublish) {
             try {
                 publish(cluster, name);
             } catch (RuntimeException e) {
                 LOG.warn("cannot publish the state of plugin {} to the other nodes, will retry: {}", name, e.getMessage());
-                later = true;
+                retry = true;
             }
         }
         for (Map.Entry<String, byte[]> value : cluster.values(KIND).entrySet()) {
             Failure failure = failures.get(value.getKey());
-            if (failure == null || failure.passing || !Arrays.equals(failure.value, value.getValue())) {
-                follow(cluster, value.getKey());
+            if (failure == null || failure.retriable || !Arrays.equals(failure.value, value.getValue())) {
+                sync(cluster, value.getKey());
             }
         }
-        return later || failures.values().stream().anyMatch(Failure::passing);
+        return retry || failures.values().stream().anyMatch(Failure::retriable);
     }
 
     /**
@@ -215,78 +215,78 @@ public final class SharedPlugins implements HealthCheck {
      * @param digest the digest of the desired state to wait for
      * @throws PluginException if the change cannot be applied
      */
-    public void follow(String name, String digest) throws PluginException, InterruptedException {
-        Cluster cluster = neighbours.cluster();
+    public void sync(String name, String digest) throws PluginException, InterruptedException {
+        Cluster cluster = peers.cluster();
         if (cluster == null) {
             throw new PluginException("this node is not part of a multi-node cluster");
         }
-        long left = NEWS_LIMIT.toNanos();
-        news.lock();
+        long remainingNanos = PROPAGATION_TIMEOUT.toNanos();
+        signalLock.lock();
         try {
-            while (!digest.equals(digest(cluster.values(KIND).getOrDefault(name, new byte[0]))) && left > 0) {
+            while (!digest.equals(digest(cluster.values(KIND).getOrDefault(name, new byte[0]))) && remainingNanos > 0) {
                 // Waits in short steps, because the signal may have come just before the wait.
-                left -= TimeUnit.MILLISECONDS.toNanos(100) - Math.max(0, changed.awaitNanos(TimeUnit.MILLISECONDS.toNanos(100)));
+                remainingNanos -= TimeUnit.MILLISECONDS.toNanos(100) - Math.max(0, clusterChanged.awaitNanos(TimeUnit.MILLISECONDS.toNanos(100)));
             }
         } finally {
-            news.unlock();
+            signalLock.unlock();
         }
-        follow(cluster, name);
+        sync(cluster, name);
         Failure failure = failures.get(name);
         if (failure != null) {
             throw new PluginException(failure.reason);
         }
     }
 
-    private void follow(Cluster cluster, String name) throws InterruptedException {
-        following.lock();
+    private void sync(Cluster cluster, String name) throws InterruptedException {
+        syncLock.lock();
         try {
             byte[] value;
             do {
                 value = cluster.values(KIND).get(name);
-                if (value != null && !owed.containsKey(name)) {
-                    follow(cluster, name, value);
+                if (value != null && !unpublished.containsKey(name)) {
+                    sync(cluster, name, value);
                 }
             } while (!Arrays.equals(value, cluster.values(KIND).get(name)));
         } finally {
-            following.unlock();
+            syncLock.unlock();
         }
     }
 
-    private void follow(Cluster cluster, String name, byte[] value) throws InterruptedException {
-        Path work = null;
+    private void sync(Cluster cluster, String name, byte[] value) throws InterruptedException {
+        Path workDirectory = null;
         try {
-            SharedPlugin wanted = JSON.readValue(value, SharedPlugin.class);
-            if (wanted.is(store.state(), name)) {
+            SharedPlugin desired = JSON.readValue(value, SharedPlugin.class);
+            if (desired.matches(store.state(), name)) {
                 failures.remove(name);
                 return;
             }
-            work = store.workFolder();
-            Alignment alignment = new Alignment(store, installation, name, wanted);
-            alignment.prepare(new NeighbourFiles(store, neighbours), work);
-            changing.lock();
+            workDirectory = store.workFolder();
+            PluginReconciler reconciler = new PluginReconciler(store, installation, name, desired);
+            reconciler.prepare(new PluginFileFetcher(store, peers), workDirectory);
+            changeLock.lock();
             try {
                 // The plugin may have changed during the download.
-                if (!owed.containsKey(name) && Arrays.equals(value, cluster.values(KIND).get(name))) {
+                if (!unpublished.containsKey(name) && Arrays.equals(value, cluster.values(KIND).get(name))) {
                     // Uses a separate thread, because plugin code can leave thread-local state behind.
                     OwnThread.call("plugin-sync", () -> {
-                        alignment.run();
+                        reconciler.run();
                         return null;
                     });
                 }
             } finally {
-                changing.unlock();
+                changeLock.unlock();
             }
             failures.remove(name);
             LOG.info("plugin {} is now in sync with the other nodes", name);
         } catch (PluginException | IOException e) {
             Failure failure = new Failure(value, Objects.toString(e.getMessage(), e.toString()), e instanceof IOException);
-            Failure before = failures.put(name, failure);
-            if (before == null || !before.reason.equals(failure.reason)) {
+            Failure previous = failures.put(name, failure);
+            if (previous == null || !previous.reason.equals(failure.reason)) {
                 LOG.warn("plugin {} is out of sync with the other nodes: {}", name, failure.reason);
             }
         } finally {
-            if (work != null) {
-                store.discard(work);
+            if (workDirectory != null) {
+                store.discard(workDirectory);
             }
         }
     }
@@ -299,7 +299,7 @@ public final class SharedPlugins implements HealthCheck {
     public List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         failures.forEach((name, failure) -> findings.add(new Finding("shared plugin", name, State.DEGRADED, "out of sync with the other nodes: "
-                + failure.reason + (failure.passing ? "; will retry" : "; fix the cause, then update the plugin again on any node"))));
+                + failure.reason + (failure.retriable ? "; will retry" : "; fix the cause, then update the plugin again on any node"))));
         return findings;
     }
 }

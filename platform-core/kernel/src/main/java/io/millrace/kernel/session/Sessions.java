@@ -19,9 +19,9 @@ import java.util.random.RandomGenerator;
  */
 public final class Sessions {
 
-    static final int MOST = 1_000;
-    static final int MOST_OF_ONE = 20;
-    static final long LONGEST = TimeUnit.HOURS.toNanos(12);
+    static final int MAX_SESSIONS = 1_000;
+    static final int MAX_SESSIONS_PER_USER = 20;
+    static final long MAX_AGE_NANOS = TimeUnit.HOURS.toNanos(12);
     private static final int SECRET_BYTES = 32;
 
     /**
@@ -30,32 +30,32 @@ public final class Sessions {
      * @param user  the user name, without the principal type
      * @param stamp the user's credential version at login; the session is invalid once it changes
      */
-    public record Session(String user, String stamp, long began, long used) {
+    public record Session(String user, String stamp, long createdAt, long lastUsedAt) {
     }
 
-    private final long longestIdle;
+    private final long idleTimeoutNanos;
     private final RandomGenerator random;
     /** Keyed by the secret's hash, to prevent timing attacks on the lookup. Least recently used first. */
     private final Map<String, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
     /** @param random must be cryptographically secure */
-    public Sessions(long longestIdle, RandomGenerator random) {
-        this.longestIdle = longestIdle;
+    public Sessions(long idleTimeoutNanos, RandomGenerator random) {
+        this.idleTimeoutNanos = idleTimeoutNanos;
         this.random = random;
     }
 
     /** @return the new session's secret, which is a valid cookie value */
     public String begin(String user, String stamp, long now) {
-        sessions.values().removeIf(session -> isOver(session, now));
-        List<String> own = new ArrayList<>();
+        sessions.values().removeIf(session -> isExpired(session, now));
+        List<String> userSessions = new ArrayList<>();
         sessions.forEach((id, session) -> {
             if (session.user().equals(user)) {
-                own.add(id);
+                userSessions.add(id);
             }
         });
-        if (own.size() >= MOST_OF_ONE) {
-            sessions.remove(own.getFirst());
-        } else if (sessions.size() >= MOST) {
+        if (userSessions.size() >= MAX_SESSIONS_PER_USER) {
+            sessions.remove(userSessions.getFirst());
+        } else if (sessions.size() >= MAX_SESSIONS) {
             sessions.remove(sessions.keySet().iterator().next());
         }
         byte[] bytes = new byte[SECRET_BYTES];
@@ -69,11 +69,11 @@ public final class Sessions {
     public Optional<Session> find(String secret, long now) {
         String id = id(secret);
         Session session = sessions.get(id);
-        if (session == null || isOver(session, now)) {
+        if (session == null || isExpired(session, now)) {
             sessions.remove(id);
             return Optional.empty();
         }
-        sessions.put(id, new Session(session.user(), session.stamp(), session.began(), now));
+        sessions.put(id, new Session(session.user(), session.stamp(), session.createdAt(), now));
         return Optional.of(session);
     }
 
@@ -85,15 +85,15 @@ public final class Sessions {
         return sessions.size();
     }
 
-    private boolean isOver(Session session, long now) {
-        return now - session.used() > longestIdle || now - session.began() > LONGEST;
+    private boolean isExpired(Session session, long now) {
+        return now - session.lastUsedAt() > idleTimeoutNanos || now - session.createdAt() > MAX_AGE_NANOS;
     }
 
     private static String id(String secret) {
         try {
             return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException(missing);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
         }
     }
 }

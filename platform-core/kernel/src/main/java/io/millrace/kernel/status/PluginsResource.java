@@ -176,7 +176,7 @@ public final class PluginsResource implements Upload {
         if (shared == null) {
             throw new HttpError(503, "this node is still starting; it will synchronize its plugins afterwards");
         }
-        shared.follow(name, call.parameter("value").orElse(""));
+        shared.sync(name, call.parameter("value").orElse(""));
         return HttpAnswer.empty(204);
     }
 

@@ -8,7 +8,7 @@ import io.millrace.api.http.HttpAnswer;
 import io.millrace.api.http.HttpCall;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.http.HttpResource;
-import io.millrace.kernel.access.Entrance;
+import io.millrace.kernel.access.RestAuthorizer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -192,7 +192,7 @@ class HttpListenerTest {
     private void listenBehindProxy(String publicUrl) throws IOException {
         listener.close();
         listener = HttpListener.open(framework.getBundleContext(), "127.0.0.1:0", LARGEST_BODY,
-                new HttpListener.Door(Entrance.OPEN, null, PublicUrl.parse(publicUrl)));
+                new HttpListener.Door(RestAuthorizer.UNSECURED, null, PublicUrl.parse(publicUrl)));
     }
 
     @ParameterizedTest
@@ -230,7 +230,7 @@ class HttpListenerTest {
     })
     void plainHttpOnTheEncryptedPortIsPointedToHttps(String request, String accept, int status, String expected) throws Exception {
         try (HttpListener encrypted = HttpListener.open(framework.getBundleContext(), "127.0.0.1:0", LARGEST_BODY,
-                new HttpListener.Door(Entrance.OPEN, SSLContext.getDefault(), PublicUrl.NONE))) {
+                new HttpListener.Door(RestAuthorizer.UNSECURED, SSLContext.getDefault(), PublicUrl.NONE))) {
             assertThat(raw(URI.create(encrypted.address()).getPort(), request + " HTTP/1.1\r\nHost: localhost:1\r\nAccept: " + accept + "\r\n\r\n"))
                     .startsWith("HTTP/1.1 " + status + " ").contains(expected);
         }

@@ -17,7 +17,7 @@ class ListenAddressTest {
         "::, broker.example, broker.example:8083",
         "0.0.0.0, fd00::7, [fd00::7]:8083",
     })
-    void othersAreToldTheHostThatTheyKnowOfAListenerAtAllAddresses(String bound, String host, String told) {
-        assertThat(ListenAddress.text(new InetSocketAddress(InetAddress.ofLiteral(bound), 8083), host)).isEqualTo(told);
+    void aWildcardListenerPublishesTheAdvertisedHost(String bound, String host, String published) {
+        assertThat(ListenAddress.text(new InetSocketAddress(InetAddress.ofLiteral(bound), 8083), host)).isEqualTo(published);
     }
 }

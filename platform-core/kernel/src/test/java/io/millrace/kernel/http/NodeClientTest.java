@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class NodeClientTest {
 
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static HttpResponse<byte[]> send(NodeClient client, int port) throws IOException, InterruptedException {
-        return client.send("node 2", "127.0.0.1:" + port, "GET", "/slow", Map.of(), BodyPublishers.noBody(), LIMIT);
+        return client.send("node 2", "127.0.0.1:" + port, "GET", "/slow", Map.of(), BodyPublishers.noBody(), TIMEOUT);
     }
 
     /** The OS still accepts connections for a paused process. */
     @Test
-    void aNodeThatTakesTheConnectionAndDoesNothingIsGivenUpLongBeforeTheLimit() throws Exception {
+    void aRequestToAPausedNodeFailsLongBeforeTheTimeout() throws Exception {
         try (ServerSocket paused = new ServerSocket(0, 10, InetAddress.getLoopbackAddress()); NodeClient client = new NodeClient(null, Duration.ofMillis(100), Duration.ofMillis(100))) {
             assertThatThrownBy(() -> send(client, paused.getLocalPort())).isInstanceOf(IOException.class)
                     .hasMessage("node 2 stopped responding at 127.0.0.1:" + paused.getLocalPort());
@@ -37,19 +37,19 @@ class NodeClientTest {
     }
 
     @Test
-    void aNodeThatTakesLongForAnAnswerIsWaitedForAsLongAsItLives() throws Exception {
-        CountDownLatch asked = new CountDownLatch(3);
+    void aSlowNodeIsAwaitedWhileItRespondsToProbes() throws Exception {
+        CountDownLatch probes = new CountDownLatch(3);
         HttpServer slow = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor(); NodeClient client = new NodeClient(null, Duration.ofMillis(20), Duration.ofSeconds(20))) {
             slow.setExecutor(threads);
             slow.createContext("/", exchange -> {
-                asked.countDown();
+                probes.countDown();
                 exchange.sendResponseHeaders(405, -1);
                 exchange.close();
             });
             slow.createContext("/slow", exchange -> {
                 try {
-                    asked.await();
+                    probes.await();
                 } catch (InterruptedException e) {
                     throw new IOException(e);
                 }

@@ -20,7 +20,7 @@ public final class TestCluster {
 
     private final SortedMap<Integer, Boolean> live = new ConcurrentSkipListMap<>();
     private final Map<String, Map<String, byte[]>> values = new ConcurrentHashMap<>();
-    private final Map<String, Integer> holders = new ConcurrentHashMap<>();
+    private final Map<String, Integer> leaders = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Replication replication = new Replication(0, Map.of(), 0, 0, Set.of());
     private volatile List<Lagging> lagging = List.of();
@@ -33,19 +33,19 @@ public final class TestCluster {
         changed();
     }
 
-    public void isLive(int id, boolean now) {
-        live.put(id, now);
+    public void setLive(int id, boolean value) {
+        live.put(id, value);
         changed();
     }
 
-    public void give(String duty, int holder) {
-        holders.put(duty, holder);
+    public void setLeader(String duty, int leader) {
+        leaders.put(duty, leader);
         changed();
     }
 
-    public void fares(Replication now, Lagging... behind) {
-        replication = now;
-        lagging = List.of(behind);
+    public void setReplication(Replication value, Lagging... partitions) {
+        replication = value;
+        lagging = List.of(partitions);
     }
 
     public void put(String kind, String name, byte[] value) {
@@ -70,7 +70,7 @@ public final class TestCluster {
         }
 
         @Override
-        public List<Lagging> lagging(int most) {
+        public List<Lagging> lagging(int limit) {
             return lagging;
         }
 
@@ -99,17 +99,17 @@ public final class TestCluster {
 
         @Override
         public boolean has(String duty) {
-            return holders.getOrDefault(duty, -1) == self && live.get(self);
+            return leaders.getOrDefault(duty, -1) == self && live.get(self);
         }
 
         @Override
         public ClusterNode holder(String duty) {
-            return holders.containsKey(duty) ? node(holders.get(duty)) : null;
+            return leaders.containsKey(duty) ? node(leaders.get(duty)) : null;
         }
 
         @Override
         public Set<String> duties() {
-            return holders.keySet();
+            return leaders.keySet();
         }
 
         @Override

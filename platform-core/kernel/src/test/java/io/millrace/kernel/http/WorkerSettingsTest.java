@@ -37,7 +37,7 @@ class WorkerSettingsTest {
     }
 
     @Test
-    void aLoginModuleThatFailsLetsNobodyIn() throws Exception {
+    void aFailingLoginModuleRejectsEveryRequest() throws Exception {
         JaasLogin login = login("KafkaConnect { a.Module required; };");
         for (String authorization : List.of("Basic YTpi", "Basic YQ==", "Basic !", "Bearer x", "")) {
             assertThat(login.accepts(authorization)).as(authorization).isFalse();

@@ -8,7 +8,7 @@ import io.millrace.api.http.HttpResource;
 import io.millrace.api.plugin.Delivery;
 import io.millrace.api.plugin.PluginManager.PluginInfo;
 import io.millrace.kernel.http.HttpListener;
-import io.millrace.kernel.http.Neighbours;
+import io.millrace.kernel.http.PeerNodes;
 import io.millrace.kernel.http.TestCluster;
 import io.millrace.kernel.status.PluginsResource;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SharedPluginsTest {
 
-    private static final long LARGEST = 64L << 20;
+    private static final long MAX_PLUGIN_BYTES = 64L << 20;
 
     @TempDir
     Path temp;
@@ -52,11 +52,11 @@ class SharedPluginsTest {
         Platform platform = Platform.in(temp.resolve("node" + id), rules);
         HttpListener http = HttpListener.open(platform.framework.getBundleContext(), "127.0.0.1:0", 1000);
         platform.framework.getBundleContext().registerService(HttpResource.class,
-                new PluginsResource(platform.plugins, platform.plugins.retired(), temp.resolve("uploads" + id), temp, LARGEST), null);
+                new PluginsResource(platform.plugins, platform.plugins.retired(), temp.resolve("uploads" + id), temp, MAX_PLUGIN_BYTES), null);
         Node node = new Node(platform, http);
         nodes.add(node);
         cluster.join(id, platform.framework.getBundleContext());
-        cluster.put(Neighbours.ADDRESSES, Integer.toString(id), http.address().getBytes(StandardCharsets.UTF_8));
+        cluster.put(PeerNodes.ADDRESSES, Integer.toString(id), http.address().getBytes(StandardCharsets.UTF_8));
         platform.plugins.share(http.neighbours());
         return node;
     }
@@ -78,7 +78,7 @@ class SharedPluginsTest {
     }
 
     @Test
-    void whatIsChangedAtOneNodeIsChangedAtAll() throws Exception {
+    void aChangeOnOneNodeIsAppliedOnAllNodes() throws Exception {
         Node first = start(1);
         Node second = start(2);
         assertThat(first.plugins().install(greeter("1.0.0")).detail()).isEmpty();
@@ -104,45 +104,45 @@ class SharedPluginsTest {
         assertThat(second.versions()).containsExactly("connect-greeter 1.2.3");
         first.plugins().update("connect-greeter", PluginJar.plain().with(Node.class).writeTo(temp.resolve("other-2.0.jar")));
         assertThat(second.versions()).containsExactly("connect-greeter 2.0.0");
-        assertThat(first.plugins().shared().follow()).isFalse();
+        assertThat(first.plugins().shared().sync()).isFalse();
         assertThat(first.plugins().history("connect-greeter")).as("the originating node does not apply its own change again").hasSize(2);
     }
 
     @Test
-    void aNodeThatComesLaterGetsWhatTheOthersHaveAndOneThatWasAwayLosesWhatWasRemoved() throws Exception {
+    void aNewOrReturningNodeCatchesUpOnInstallsAndRemovals() throws Exception {
         Node first = start(1);
         first.plugins().install(greeter("1.0.0"));
         Node second = start(2);
-        assertThat(first.plugins().shared().follow()).isFalse();
-        assertThat(second.plugins().shared().follow()).isFalse();
+        assertThat(first.plugins().shared().sync()).isFalse();
+        assertThat(second.plugins().shared().sync()).isFalse();
         assertThat(second.versions()).containsExactly("greeter 1.0.0");
-        cluster.isLive(2, false);
+        cluster.setLive(2, false);
         Path baker = PluginJar.bundle("baker", "1.0.0").writeTo(temp.resolve("baker.jar"));
         assertThat(first.plugins().install(baker).detail()).as("an offline node is not waited for").isEmpty();
         first.plugins().remove("greeter");
         assertThat(second.versions()).containsExactly("greeter 1.0.0");
-        cluster.isLive(2, true);
-        assertThat(second.plugins().shared().follow()).isFalse();
+        cluster.setLive(2, true);
+        assertThat(second.plugins().shared().sync()).isFalse();
         assertThat(second.versions()).containsExactly("baker 1.0.0");
     }
 
     @Test
-    void aChangeThatTheOthersCannotBeToldYetStaysAndIsToldLater() throws Exception {
+    void aChangeWithoutAQuorumIsKeptAndPublishedLater() throws Exception {
         Node first = start(1);
         Node second = start(2);
         first.plugins().install(greeter("1.0.0"));
-        cluster.isLive(1, false);
+        cluster.setLive(1, false);
         assertThat(first.plugins().update("greeter", greeter("2.0.0")).detail()).contains("no quorum");
-        assertThat(first.plugins().shared().follow()).as("a retry is needed").isTrue();
+        assertThat(first.plugins().shared().sync()).as("a retry is needed").isTrue();
         assertThat(first.versions()).containsExactly("greeter 2.0.0");
-        cluster.isLive(1, true);
-        assertThat(first.plugins().shared().follow()).isFalse();
-        second.plugins().shared().follow();
+        cluster.setLive(1, true);
+        assertThat(first.plugins().shared().sync()).isFalse();
+        second.plugins().shared().sync();
         assertThat(second.versions()).containsExactly("greeter 2.0.0");
     }
 
     @Test
-    void eachNodeChecksSignaturesItselfAndWhoAskedIsToldWhereItIsNot() throws Exception {
+    void eachNodeVerifiesSignaturesAndTheCallerLearnsWhichOneRejected() throws Exception {
         KeyPair acme = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         Path keys = Files.createDirectory(temp.resolve("keys"));
         Node first = start(1);
@@ -171,7 +171,7 @@ class SharedPluginsTest {
     }
 
     @Test
-    void whatFailsAtTheNodeThatWasAskedIsTriedAtNoOther() throws Exception {
+    void aChangeThatFailsLocallyIsNotPropagated() throws Exception {
         Node first = start(1);
         Node second = start(2);
         Path broken = Files.writeString(temp.resolve("broken.jar"), "no archive");

@@ -17,7 +17,7 @@ class SessionsTest {
 
     /** Compares the sessions with a model of each one's last use. */
     @Test
-    void aSessionIsGoodAsLongAsItIsUsed() {
+    void aSessionIsValidUntilItIsIdleTooLong() {
         long seed = Seed.get();
         Random random = new Random(seed);
         Sessions sessions = new Sessions(IDLE, random);
@@ -31,40 +31,40 @@ class SessionsTest {
                 used.add(now);
                 continue;
             }
-            int one = random.nextInt(secrets.size());
-            boolean isFresh = now - used.get(one) <= IDLE;
+            int index = random.nextInt(secrets.size());
+            boolean isFresh = now - used.get(index) <= IDLE;
             if (random.nextInt(20) == 0) {
-                sessions.end(secrets.get(one));
-                used.set(one, now - IDLE - 1);
-                assertThat(sessions.find(secrets.get(one), now)).as("seed %d", seed).isEmpty();
+                sessions.end(secrets.get(index));
+                used.set(index, now - IDLE - 1);
+                assertThat(sessions.find(secrets.get(index), now)).as("seed %d", seed).isEmpty();
             } else {
-                assertThat(sessions.find(secrets.get(one), now).isPresent()).as("seed %d", seed).isEqualTo(isFresh);
-                used.set(one, isFresh ? now : now - IDLE - 1);
+                assertThat(sessions.find(secrets.get(index), now).isPresent()).as("seed %d", seed).isEqualTo(isFresh);
+                used.set(index, isFresh ? now : now - IDLE - 1);
             }
         }
     }
 
     @Test
-    void nobodyPushesOthersOutOrFillsTheMemory() {
+    void sessionsAreLimitedPerUserAndInTotal() {
         Sessions sessions = new Sessions(IDLE, new Random(1));
         String ann = sessions.begin("ann", "", 0);
         String first = sessions.begin("eve", "", 0);
-        for (int i = 0; i < Sessions.MOST * 2; i++) {
+        for (int i = 0; i < Sessions.MAX_SESSIONS * 2; i++) {
             sessions.begin("eve", "", 0);
         }
         assertThat(sessions.find(ann, 0)).isPresent();
         assertThat(sessions.find(first, 0)).isEmpty();
-        for (int i = 0; i < Sessions.MOST * 2; i++) {
+        for (int i = 0; i < Sessions.MAX_SESSIONS * 2; i++) {
             sessions.begin("user" + i, "", 0);
         }
-        assertThat(sessions.count()).isEqualTo(Sessions.MOST);
+        assertThat(sessions.count()).isEqualTo(Sessions.MAX_SESSIONS);
     }
 
     @Test
-    void evenOneThatIsUsedAllTheTimeEnds() {
+    void anActiveSessionExpiresAtItsMaximumAge() {
         Sessions sessions = new Sessions(Long.MAX_VALUE, new Random(1));
         String secret = sessions.begin("ann", "", 0);
-        assertThat(sessions.find(secret, Sessions.LONGEST)).isPresent();
-        assertThat(sessions.find(secret, Sessions.LONGEST + 1)).isEmpty();
+        assertThat(sessions.find(secret, Sessions.MAX_AGE_NANOS)).isPresent();
+        assertThat(sessions.find(secret, Sessions.MAX_AGE_NANOS + 1)).isEmpty();
     }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.api.cluster.Lagging;
 import io.millrace.api.cluster.Replication;
-import io.millrace.kernel.http.Neighbours;
+import io.millrace.kernel.http.PeerNodes;
 import io.millrace.kernel.http.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,8 +38,8 @@ class ClusterStatusTest {
         framework = new FrameworkFactory().newFramework(Map.of("org.osgi.framework.storage", temp.resolve("cache").toString()));
         framework.start();
         cluster.join(1, framework.getBundleContext());
-        status = new ClusterStatus(new Neighbours(framework.getBundleContext()), () -> NOON);
-        status.look();
+        status = new ClusterStatus(new PeerNodes(framework.getBundleContext()), () -> NOON);
+        status.recordOfflineNodes();
     }
 
     @AfterEach
@@ -48,25 +48,25 @@ class ClusterStatusTest {
         framework.waitForStop(TimeUnit.SECONDS.toMillis(10));
     }
 
-    private String told() {
+    private String statusJson() {
         ObjectNode root = new ObjectMapper().createObjectNode();
         status.write(root);
         return root.toString();
     }
 
     @Test
-    void ofANodeThatIsAloneNothingIsTold() {
-        assertThat(told()).isEqualTo("{}");
+    void aSingleNodeReportsNoClusterStatus() {
+        assertThat(statusJson()).isEqualTo("{}");
         assertThat(status.findings()).isEmpty();
     }
 
     @Test
-    void everyNodeIsToldWithItsAddressesDutiesAndPartitions() {
-        cluster.isLive(2, true);
-        cluster.put(Neighbours.ADDRESSES, "2", "10.0.0.2:8083".getBytes(StandardCharsets.UTF_8));
-        cluster.give("connect", 2);
-        cluster.fares(new Replication(5, Map.of(1, 2, 2, 3), 1, 0, Set.of()), new Lagging("orders", 4, 1, List.of(2)));
-        assertThat(told()).isEqualTo("{\"nodes\":["
+    void everyNodeIsReportedWithItsAddressesRolesAndPartitions() {
+        cluster.setLive(2, true);
+        cluster.put(PeerNodes.ADDRESSES, "2", "10.0.0.2:8083".getBytes(StandardCharsets.UTF_8));
+        cluster.setLeader("connect", 2);
+        cluster.setReplication(new Replication(5, Map.of(1, 2, 2, 3), 1, 0, Set.of()), new Lagging("orders", 4, 1, List.of(2)));
+        assertThat(statusJson()).isEqualTo("{\"nodes\":["
                 + "{\"id\":1,\"kafka\":\"node1:9092\",\"http\":\"\",\"live\":true,\"gone_since\":\"\",\"leads\":2,\"duties\":[]},"
                 + "{\"id\":2,\"kafka\":\"node2:9092\",\"http\":\"10.0.0.2:8083\",\"live\":true,\"gone_since\":\"\",\"leads\":3,"
                 + "\"duties\":[\"connect\"]}],"
@@ -76,20 +76,20 @@ class ClusterStatusTest {
     }
 
     @Test
-    void aNodeThatIsGoneAndPartitionsWithoutLeaderAreToldWithTheMend() {
-        cluster.isLive(2, true);
-        status.look();
-        cluster.isLive(2, false);
-        status.look();
-        cluster.fares(new Replication(5, Map.of(1, 2), 5, 3, Set.of(2)));
-        assertThat(told()).contains("\"live\":false,\"gone_since\":\"2026-05-04T12:00:00Z\"");
+    void offlineNodesAndPartitionsAreReportedWithTheFix() {
+        cluster.setLive(2, true);
+        status.recordOfflineNodes();
+        cluster.setLive(2, false);
+        status.recordOfflineNodes();
+        cluster.setReplication(new Replication(5, Map.of(1, 2), 5, 3, Set.of(2)));
+        assertThat(statusJson()).contains("\"live\":false,\"gone_since\":\"2026-05-04T12:00:00Z\"");
         assertThat(status.findings()).extracting(finding -> finding.state() + " " + finding.detail()).containsExactly(
                 "DEGRADED node 2 (node2:9092) is offline since 2026-05-04T12:00:00Z; restart it with its data directory, or remove it"
                         + " permanently with Kafka's 'kafka-cluster unregister --id 2'",
                 "DEGRADED 3 of 5 partitions are offline; start node 2, which has their records. To continue with the running replicas"
                         + " and lose the records that they lack, run 'millrace cluster elect --unclean'");
-        cluster.isLive(2, true);
-        status.look();
-        assertThat(told()).contains("\"live\":true,\"gone_since\":\"\"");
+        cluster.setLive(2, true);
+        status.recordOfflineNodes();
+        assertThat(statusJson()).contains("\"live\":true,\"gone_since\":\"\"");
     }
 }

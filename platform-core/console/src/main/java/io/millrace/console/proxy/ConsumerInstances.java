@@ -11,72 +11,72 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
 
 /** The consumers that HTTP clients have on this node. Those that nobody asks for any more are closed. Thread-safe. */
-final class Instances implements AutoCloseable {
+final class ConsumerInstances implements AutoCloseable {
 
-    private static final int MOST = 500;
-    private static final Duration LONGEST_IDLE = Duration.ofMinutes(5);
-    private static final Duration LOOK = Duration.ofSeconds(10);
+    private static final int MAX_CONSUMERS = 500;
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration REAP_INTERVAL = Duration.ofSeconds(10);
 
     /** Of every user. */
-    private static final Set<Instances> ALL = ConcurrentHashMap.newKeySet();
+    private static final Set<ConsumerInstances> ALL = ConcurrentHashMap.newKeySet();
 
     private record Id(String group, String name) {}
 
     private final KafkaClients clients;
-    private final Map<Id, Instance> instances = new ConcurrentHashMap<>();
+    private final Map<Id, ConsumerInstance> instances = new ConcurrentHashMap<>();
     private Thread reaper;
 
-    Instances(KafkaClients clients) {
+    ConsumerInstances(KafkaClients clients) {
         this.clients = clients;
         ALL.add(this);
     }
 
     /** @return its name */
-    String create(String group, ConsumerSettings asked) {
+    String create(String group, ConsumerSettings request) {
         Map<String, Object> settings = new HashMap<>(Map.of("group.id", group, "enable.auto.commit", false, "auto.offset.reset", "latest",
-                "isolation.level", "read_committed", "max.poll.interval.ms", (int) LONGEST_IDLE.toMillis()));
-        settings.putAll(asked.client());
-        String name = asked.name() == null ? "rest-consumer-" + UUID.randomUUID() : asked.name();
+                "isolation.level", "read_committed", "max.poll.interval.ms", (int) IDLE_TIMEOUT.toMillis()));
+        settings.putAll(request.client());
+        String name = request.name() == null ? "rest-consumer-" + UUID.randomUUID() : request.name();
         Id id = new Id(group, name);
         if (instances.containsKey(id)) {
             throw new ProxyError(ProxyError.INSTANCE_EXISTS, "there is a consumer " + name + " in group " + group + " already; delete it or choose another name");
         }
-        if (ALL.stream().mapToInt(one -> one.instances.size()).sum() >= MOST) {
-            throw new ProxyError(50301, "this node has " + MOST + " consumers for HTTP clients already; delete those that are not needed, or ask another node");
+        if (ALL.stream().mapToInt(caller -> caller.instances.size()).sum() >= MAX_CONSUMERS) {
+            throw new ProxyError(50301, "this node has " + MAX_CONSUMERS + " consumers for HTTP clients already; delete those that are not needed, or ask another node");
         }
-        Instance made = new Instance(consumer(name, settings), asked);
-        if (instances.putIfAbsent(id, made) != null) {
-            made.close();
+        ConsumerInstance instance = new ConsumerInstance(consumer(name, settings), request);
+        if (instances.putIfAbsent(id, instance) != null) {
+            instance.close();
             throw new ProxyError(ProxyError.INSTANCE_EXISTS, "there is a consumer " + name + " in group " + group + " already");
         }
-        watch();
+        startReaper();
         return name;
     }
 
     private Consumer<byte[], byte[]> consumer(String name, Map<String, Object> settings) {
         try {
             return clients.consumer(name, settings);
-        } catch (KafkaException wrong) {
-            throw new ProxyError(ProxyError.WRONG_SETTING, String.valueOf(wrong.getMessage()));
+        } catch (KafkaException e) {
+            throw new ProxyError(ProxyError.INVALID_SETTING, String.valueOf(e.getMessage()));
         }
     }
 
-    Instance find(String group, String name) {
-        Instance instance = instances.get(new Id(group, name));
+    ConsumerInstance find(String group, String name) {
+        ConsumerInstance instance = instances.get(new Id(group, name));
         if (instance == null) {
             throw new ProxyError(ProxyError.NO_INSTANCE, "there is no consumer " + name + " in group " + group + " on this node; it was deleted, nobody asked for it for "
-                    + LONGEST_IDLE.toMinutes() + " minutes, or it is on another node");
+                    + IDLE_TIMEOUT.toMinutes() + " minutes, or it is on another node");
         }
         return instance;
     }
 
     void delete(String group, String name) {
-        Instance instance = find(group, name);
+        ConsumerInstance instance = find(group, name);
         instances.remove(new Id(group, name));
-        instance.leave();
+        instance.commitAndClose();
     }
 
-    private synchronized void watch() {
+    private synchronized void startReaper() {
         if (reaper == null || !reaper.isAlive()) {
             reaper = Thread.ofVirtual().name("http-consumers").start(this::reap);
         }
@@ -85,10 +85,10 @@ final class Instances implements AutoCloseable {
     private void reap() {
         try {
             while (true) {
-                Thread.sleep(LOOK);
-                instances.values().removeIf(instance -> instance.closeIfIdle(LONGEST_IDLE));
+                Thread.sleep(REAP_INTERVAL);
+                instances.values().removeIf(instance -> instance.closeIfIdle(IDLE_TIMEOUT));
             }
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
@@ -98,7 +98,7 @@ final class Instances implements AutoCloseable {
         if (reaper != null) {
             reaper.interrupt();
         }
-        instances.values().forEach(Instance::close);
+        instances.values().forEach(ConsumerInstance::close);
         instances.clear();
         ALL.remove(this);
     }

@@ -15,25 +15,25 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 
 /** A topic in memory, with consumers that return records from where they seek to, as with a broker. */
-record LogInMemory(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records, Map<TopicPartition, Long> begins, Map<TopicPartition, Long> ends) {
+record InMemoryLog(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
 
     static final String TOPIC = "orders";
 
     /** One to four partitions whose timestamps are in no order. Keys are numbers below 50. */
-    static LogInMemory random(Random random) {
-        LogInMemory log = new LogInMemory(new HashMap<>(), new HashMap<>(), new HashMap<>());
+    static InMemoryLog random(Random random) {
+        InMemoryLog log = new InMemoryLog(new HashMap<>(), new HashMap<>(), new HashMap<>());
         int partitions = 1 + random.nextInt(4);
         for (int partition = 0; partition < partitions; partition++) {
-            TopicPartition at = new TopicPartition(TOPIC, partition);
+            TopicPartition topicPartition = new TopicPartition(TOPIC, partition);
             long begin = random.nextInt(50);
             long end = begin + random.nextInt(300);
             List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
             for (long offset = begin; offset < end; offset++) {
                 records.add(record(partition, offset, random.nextInt(100), Integer.toString(random.nextInt(50))));
             }
-            log.records.put(at, records);
-            log.begins.put(at, begin);
-            log.ends.put(at, end);
+            log.records.put(topicPartition, records);
+            log.startOffsets.put(topicPartition, begin);
+            log.endOffsets.put(topicPartition, end);
         }
         return log;
     }
@@ -56,8 +56,8 @@ record LogInMemory(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> rec
                 records.get(partition).stream().filter(record -> record.offset() >= offset).forEach(this::addRecord);
             }
         };
-        consumer.updateBeginningOffsets(begins);
-        consumer.updateEndOffsets(ends);
+        consumer.updateBeginningOffsets(startOffsets);
+        consumer.updateEndOffsets(endOffsets);
         return consumer;
     }
 }

@@ -8,7 +8,7 @@ import java.lang.management.MemoryUsage;
 import java.util.Set;
 
 /** The few figures of this node that one looks at first. */
-final class NodeFigures {
+final class NodeMetrics {
 
     private static final String TOPICS = "kafka_server_brokertopicmetrics_";
     private static final String RECORDS_IN = TOPICS + "messagesin_total";
@@ -19,22 +19,22 @@ final class NodeFigures {
     private final Traffic traffic;
     private final Disks disks;
 
-    NodeFigures(KafkaClients clients, Traffic traffic, Disks disks) {
+    NodeMetrics(KafkaClients clients, Traffic traffic, Disks disks) {
         this.clients = clients;
         this.traffic = traffic;
         this.disks = disks;
     }
 
-    ObjectNode now() throws InterruptedException {
+    ObjectNode snapshot() throws InterruptedException {
         var totals = traffic.totals(Set.of(RECORDS_IN, BYTES_IN, BYTES_OUT));
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-        ObjectNode answer = Json.object().put("now_ms", System.currentTimeMillis()).put("node", clients.broker().nodeId())
+        ObjectNode response = Json.object().put("now_ms", System.currentTimeMillis()).put("node", clients.broker().nodeId())
                 .put("external", clients.broker().isForeign())
                 .put("records_in", totals.getOrDefault(RECORDS_IN, 0L)).put("bytes_in", totals.getOrDefault(BYTES_IN, 0L))
                 .put("bytes_out", totals.getOrDefault(BYTES_OUT, 0L)).put("heap_used", heap.getUsed()).put("heap_max", heap.getMax())
                 .put("processors", Runtime.getRuntime().availableProcessors())
                 .put("cpu_ms", ProcessHandle.current().info().totalCpuDuration().map(time -> time.toMillis()).orElse(0L));
-        disks.write(answer.putArray("disks"));
-        return answer;
+        disks.write(response.putArray("disks"));
+        return response;
     }
 }

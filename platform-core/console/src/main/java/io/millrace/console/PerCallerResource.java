@@ -23,27 +23,27 @@ import org.slf4j.LoggerFactory;
  * Has one resource for each who asks, with Kafka clients that work as him: so the broker decides what he sees and does, and nothing that is kept for one is told
  * another. Thread-safe.
  */
-final class CallersResource implements HttpResource, AutoCloseable {
+final class PerCallerResource implements HttpResource, AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CallersResource.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PerCallerResource.class);
     /** Where nobody has to log in. */
     private static final String PLATFORM = "Platform:console";
     private static final String ANONYMOUS = "User:ANONYMOUS";
     /** What the audit log says in place of an address, for clients that a user's machines share. */
     private static final String ANY_ADDRESS = "HTTP";
     /** Each has some connections and threads. */
-    private static final int MOST = 50;
+    private static final int MAX_CALLERS = 50;
     /** Longer than consumers of HTTP clients live without a request. */
-    private static final long LONGEST_IDLE = TimeUnit.MINUTES.toNanos(10);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     /** Of one caller. Its fields are guarded by the outer monitor. */
-    private static final class Own {
+    private static final class CallerState {
         private final HttpResource resource;
         private final KafkaClients clients;
         private int requests;
         private long usedAt;
 
-        Own(HttpResource resource, KafkaClients clients) {
+        CallerState(HttpResource resource, KafkaClients clients) {
             this.resource = resource;
             this.clients = clients;
         }
@@ -57,8 +57,8 @@ final class CallersResource implements HttpResource, AutoCloseable {
                 if (resource instanceof AutoCloseable closeable) {
                     closeable.close();
                 }
-            } catch (Exception failed) {
-                LOG.warn("what an HTTP client had open does not close: {}", failed.toString());
+            } catch (Exception e) {
+                LOG.warn("what an HTTP client had open does not close: {}", e.toString());
             } finally {
                 clients.close();
             }
@@ -67,11 +67,11 @@ final class CallersResource implements HttpResource, AutoCloseable {
 
     private final Set<String> paths;
     private final Function<String, KafkaClients> clients;
-    private final Function<KafkaClients, HttpResource> maker;
+    private final Function<KafkaClients, HttpResource> factory;
     private final Supplier<Access> access;
     private final boolean sharesClients;
     /** By identity, the one that asked longest ago first. Guarded by the monitor. */
-    private final Map<String, Own> callers = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, CallerState> callers = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
      * @param access        gives null if there is no built-in broker
@@ -79,13 +79,13 @@ final class CallersResource implements HttpResource, AutoCloseable {
      *                      application may run on many machines, and continue with a consumer on another one
      * @param clients       makes those of an {@link Identity#login}
      */
-    CallersResource(Set<String> paths, Supplier<Access> access, boolean sharesClients, Function<String, KafkaClients> clients,
-            Function<KafkaClients, HttpResource> maker) {
+    PerCallerResource(Set<String> paths, Supplier<Access> access, boolean sharesClients, Function<String, KafkaClients> clients,
+            Function<KafkaClients, HttpResource> factory) {
         this.access = access;
         this.sharesClients = sharesClients;
         this.paths = paths;
         this.clients = clients;
-        this.maker = maker;
+        this.factory = factory;
     }
 
     @Override
@@ -99,15 +99,15 @@ final class CallersResource implements HttpResource, AutoCloseable {
         if (caller.equals(ANONYMOUS)) {
             throw new HttpError(401, "log in: send a name and password (HTTP Basic)");
         }
-        Own own = take(identity(caller, call).login());
+        CallerState state = acquire(identity(caller, call).login());
         try {
-            return own.resource.handle(call);
+            return state.resource.handle(call);
         } finally {
             synchronized (this) {
-                own.requests--;
-                own.usedAt = System.nanoTime();
-                if (own.requests == 0) {
-                    own.clients.dropUnusedProducers();
+                state.requests--;
+                state.usedAt = System.nanoTime();
+                if (state.requests == 0) {
+                    state.clients.dropUnusedProducers();
                 }
             }
         }
@@ -122,38 +122,38 @@ final class CallersResource implements HttpResource, AutoCloseable {
         return new Identity(caller, sharesClients && !acls.dependsOnHost(caller) ? ANY_ADDRESS : call.client());
     }
 
-    private synchronized Own take(String caller) {
-        closeIdle(LONGEST_IDLE, callers.size());
-        Own own = callers.get(caller);
-        if (own == null) {
-            closeIdle(0, callers.size() - MOST + 1);
-            if (callers.size() >= MOST) {
-                throw new HttpError(503, MOST + " users ask at the same time; try again in a moment");
+    private synchronized CallerState acquire(String caller) {
+        closeIdle(IDLE_TIMEOUT_NANOS, callers.size());
+        CallerState state = callers.get(caller);
+        if (state == null) {
+            closeIdle(0, callers.size() - MAX_CALLERS + 1);
+            if (callers.size() >= MAX_CALLERS) {
+                throw new HttpError(503, MAX_CALLERS + " users ask at the same time; try again in a moment");
             }
-            KafkaClients made = clients.apply(caller);
-            own = new Own(maker.apply(made), made);
-            callers.put(caller, own);
+            KafkaClients callerClients = clients.apply(caller);
+            state = new CallerState(factory.apply(callerClients), callerClients);
+            callers.put(caller, state);
         }
-        own.requests++;
-        return own;
+        state.requests++;
+        return state;
     }
 
-    private void closeIdle(long nanos, int most) {
-        List<Own> idle = new ArrayList<>();
-        for (Iterator<Own> all = callers.values().iterator(); all.hasNext() && idle.size() < most; ) {
-            Own own = all.next();
-            if (own.isIdleFor(nanos)) {
-                all.remove();
-                idle.add(own);
+    private void closeIdle(long nanos, int limit) {
+        List<CallerState> idle = new ArrayList<>();
+        for (Iterator<CallerState> iterator = callers.values().iterator(); iterator.hasNext() && idle.size() < limit; ) {
+            CallerState state = iterator.next();
+            if (state.isIdleFor(nanos)) {
+                iterator.remove();
+                idle.add(state);
             }
         }
         // Consumers say good-bye to their groups, which takes a while.
-        idle.forEach(own -> Thread.ofVirtual().name("http-client-closing").start(own::close));
+        idle.forEach(state -> Thread.ofVirtual().name("http-client-closing").start(state::close));
     }
 
     @Override
     public synchronized void close() {
-        callers.values().forEach(Own::close);
+        callers.values().forEach(CallerState::close);
         callers.clear();
     }
 }

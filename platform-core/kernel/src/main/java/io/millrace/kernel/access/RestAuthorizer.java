@@ -2,7 +2,7 @@ package io.millrace.kernel.access;
 
 import io.millrace.api.broker.Access;
 import io.millrace.api.http.HttpError;
-import io.millrace.kernel.access.RouteRights.Right;
+import io.millrace.kernel.access.RoutePermissions.Permission;
 import io.millrace.kernel.session.Sessions.Session;
 import io.millrace.kernel.session.Sessions;
 import java.io.IOException;
@@ -29,10 +29,10 @@ import javax.net.ssl.SSLSession;
  * session. The command line uses a secret from the data directory, since access to that directory already gives full
  * control. Thread-safe.
  */
-public final class Entrance {
+public final class RestAuthorizer {
 
     /** Allows every request. */
-    public static final Entrance OPEN = new Entrance(null, "", null, null);
+    public static final RestAuthorizer UNSECURED = new RestAuthorizer(null, "", null, null);
 
     private static final String SECRET_FILE = "rest.secret";
     private static final String USER = "User:";
@@ -43,16 +43,16 @@ public final class Entrance {
     private static final String BASIC = "basic ";
     private static final String BEARER = "bearer ";
     /** Slows down password guessing. */
-    private static final long AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long FAILURE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Null on an unsecured node. */
     private final Access access;
     private final String secret;
     /** Guarded by itself. */
     private final Sessions sessions;
-    private final Cookie cookie;
+    private final SessionCookie cookie;
 
-    private Entrance(Access access, String secret, Sessions sessions, Cookie cookie) {
+    private RestAuthorizer(Access access, String secret, Sessions sessions, SessionCookie cookie) {
         this.access = access;
         this.secret = secret;
         this.sessions = sessions;
@@ -65,25 +65,25 @@ public final class Entrance {
      * @param isEncrypted whether clients connect over TLS only
      * @param idle        the idle timeout of a browser session
      */
-    public static Entrance of(Access access, Path run, boolean isEncrypted, Duration idle) throws IOException {
+    public static RestAuthorizer of(Access access, Path run, boolean isEncrypted, Duration idle) throws IOException {
         Path file = run.resolve(SECRET_FILE);
         Files.deleteIfExists(file);
         if (access == null || !access.isClosed()) {
-            return OPEN;
+            return UNSECURED;
         }
         SecureRandom source = new SecureRandom();
         byte[] random = new byte[32];
         source.nextBytes(random);
         String secret = HexFormat.of().formatHex(random);
-        FileAttribute<?>[] mine = FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
+        FileAttribute<?>[] ownerOnly = FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))} : new FileAttribute<?>[0];
         Files.createDirectories(run);
-        Files.writeString(Files.createFile(file, mine), secret);
-        return new Entrance(access, secret, new Sessions(idle.toNanos(), source),
-                new Cookie("millrace-" + Integer.toHexString(run.toAbsolutePath().normalize().hashCode()), isEncrypted));
+        Files.writeString(Files.createFile(file, ownerOnly), secret);
+        return new RestAuthorizer(access, secret, new Sessions(idle.toNanos(), source),
+                new SessionCookie("millrace-" + Integer.toHexString(run.toAbsolutePath().normalize().hashCode()), isEncrypted));
     }
 
-    public boolean isClosed() {
+    public boolean isSecured() {
         return access != null;
     }
 
@@ -93,10 +93,10 @@ public final class Entrance {
     }
 
     /** Audits another node's request and never denies it: that node has authorized it. See {@link #authorize}. */
-    public void admitNode(String method, List<String> path, Map<String, List<String>> query, String host) {
-        Access.Wish wish = RouteRights.of(method, path, query).wish();
-        if (wish != null) {
-            access.allows(NODE, host, wish, method + " /" + String.join("/", path));
+    public void auditNodeRequest(String method, List<String> path, Map<String, List<String>> query, String host) {
+        Access.Wish action = RoutePermissions.of(method, path, query).action();
+        if (action != null) {
+            access.allows(NODE, host, action, method + " /" + String.join("/", path));
         }
     }
 
@@ -108,26 +108,26 @@ public final class Entrance {
      * @return the principal; empty on an unsecured node
      * @throws HttpError if authentication or authorization fails
      */
-    public Optional<String> check(String method, List<String> path, Map<String, List<String>> query, Map<String, String> headers, String host) {
+    public Optional<String> authorize(String method, List<String> path, Map<String, List<String>> query, Map<String, String> headers, String host) {
         if (access == null) {
             return Optional.empty();
         }
-        Right right = RouteRights.of(method, path, query);
-        if (right == Right.NONE) {
+        Permission permission = RoutePermissions.of(method, path, query);
+        if (permission == Permission.NONE) {
             return Optional.of(ANONYMOUS);
         }
-        String principal = principal(method, headers, host);
+        String principal = authenticate(method, headers, host);
         String request = method + " /" + String.join("/", path);
         // Any authenticated user may load the console at "/"; API clients get a different response there.
-        boolean isOwn = right == Right.OWN || path.isEmpty() && headers.getOrDefault("accept", "").contains("text/html");
-        if (isOwn ? principal.equals(ANONYMOUS) : !access.allows(principal, host, right.wish(), request)) {
+        boolean needsOnlyAuthentication = permission == Permission.AUTHENTICATED || path.isEmpty() && headers.getOrDefault("accept", "").contains("text/html");
+        if (needsOnlyAuthentication ? principal.equals(ANONYMOUS) : !access.allows(principal, host, permission.action(), request)) {
             throw principal.equals(ANONYMOUS) ? new HttpError(401, request + " requires authentication; send a user name and password (HTTP Basic)")
-                    : new HttpError(403, principal + " may not " + request + "; it requires the " + right.spelled() + " permission on the cluster");
+                    : new HttpError(403, principal + " may not " + request + "; it requires the " + permission.displayName() + " permission on the cluster");
         }
         return Optional.of(principal);
     }
 
-    private String principal(String method, Map<String, String> headers, String host) {
+    private String authenticate(String method, Map<String, String> headers, String host) {
         String authorization = headers.get("authorization");
         if (authorization == null) {
             Optional<String> user = user(headers);
@@ -140,14 +140,14 @@ public final class Entrance {
         if (startsWith(authorization, BEARER)) {
             String token = authorization.substring(BEARER.length()).strip();
             return MessageDigest.isEqual(token.getBytes(StandardCharsets.UTF_8), secret.getBytes(StandardCharsets.UTF_8)) ? OPERATOR
-                    : access.logInByToken(token, host).orElseThrow(() -> refused("the token is not valid"));
+                    : access.logInByToken(token, host).orElseThrow(() -> unauthorized("the token is not valid"));
         }
         if (!startsWith(authorization, BASIC)) {
-            throw refused("unsupported authentication scheme; send a user name and password (HTTP Basic) or a token (Bearer)");
+            throw unauthorized("unsupported authentication scheme; send a user name and password (HTTP Basic) or a token (Bearer)");
         }
-        String[] login = decoded(authorization.substring(BASIC.length()).strip()).split(":", 2);
-        Optional<String> principal = login.length < 2 ? Optional.empty() : access.logIn(login[0], login[1], host);
-        return principal.orElseThrow(() -> refused("wrong user name or password"));
+        String[] credentials = decode(authorization.substring(BASIC.length()).strip()).split(":", 2);
+        Optional<String> principal = credentials.length < 2 ? Optional.empty() : access.logIn(credentials[0], credentials[1], host);
+        return principal.orElseThrow(() -> unauthorized("wrong user name or password"));
     }
 
     /** Returns the session's user, unless the password has changed since the login. */
@@ -156,9 +156,9 @@ public final class Entrance {
                 .filter(session -> session.stamp().equals(access.stamp(session.user()))).map(Session::user);
     }
 
-    private Optional<Session> session(String known) {
+    private Optional<Session> session(String sessionSecret) {
         synchronized (sessions) {
-            return sessions.find(known, System.nanoTime());
+            return sessions.find(sessionSecret, System.nanoTime());
         }
     }
 
@@ -169,7 +169,7 @@ public final class Entrance {
     Map<String, String> beginSession(String user, String password, String host) {
         String stamp = access.stamp(user);
         if (access.logIn(user, password, host).isEmpty()) {
-            throw refused("wrong user name or password");
+            throw unauthorized("wrong user name or password");
         }
         synchronized (sessions) {
             return cookie.set(sessions.begin(user, stamp, System.nanoTime()));
@@ -184,23 +184,23 @@ public final class Entrance {
         synchronized (sessions) {
             cookie.read(headers).ifPresent(sessions::end);
         }
-        return cookie.removed();
+        return cookie.clear();
     }
 
     private static boolean startsWith(String authorization, String scheme) {
         return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
     }
 
-    private static String decoded(String base64) {
+    private static String decode(String base64) {
         try {
             return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
-            throw refused("malformed Authorization header; HTTP Basic needs '" + BASIC.strip() + "', a space, and NAME:PASSWORD in Base64");
+            throw unauthorized("malformed Authorization header; HTTP Basic needs '" + BASIC.strip() + "', a space, and NAME:PASSWORD in Base64");
         }
     }
 
-    private static HttpError refused(String reason) {
-        LockSupport.parkNanos(AFTER_FAILURE);
+    private static HttpError unauthorized(String reason) {
+        LockSupport.parkNanos(FAILURE_DELAY_NANOS);
         return new HttpError(401, reason);
     }
 }

@@ -17,12 +17,12 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
 /** Access to this node's cluster and to the other nodes' REST APIs. Creates nothing on a single node. Thread-safe. */
-public final class Neighbours implements AutoCloseable {
+public final class PeerNodes implements AutoCloseable {
 
     /** The kind of the replicated values that hold each node's REST address, by node id. */
     public static final String ADDRESSES = "http";
     /** The header of a node-to-node request. It names the target node, which must not forward the request. */
-    static final String ADDRESSEE = "Millrace-Node";
+    static final String TARGET_NODE_HEADER = "Millrace-Node";
 
     private final BundleContext context;
     /** Null if nodes do not authenticate each other. */
@@ -31,12 +31,12 @@ public final class Neighbours implements AutoCloseable {
     /** Created lazily, so a single node never loads the HTTP client's classes. */
     private NodeClient client;
 
-    public Neighbours(BundleContext context) {
+    public PeerNodes(BundleContext context) {
         this(context, null, ListenerPolicy.NONE);
     }
 
     /** @param certificates this node's key and trust material; null if nodes do not authenticate each other */
-    Neighbours(BundleContext context, SSLContext certificates, ListenerPolicy policy) {
+    PeerNodes(BundleContext context, SSLContext certificates, ListenerPolicy policy) {
         this.context = context;
         this.certificates = policy.nodeClient(certificates);
         this.policy = policy;
@@ -72,7 +72,7 @@ public final class Neighbours implements AutoCloseable {
     }
 
     /** Returns the node's REST address, {@code host:port}; empty if it has not published one. */
-    public static String rest(Cluster cluster, ClusterNode node) {
+    public static String restAddress(Cluster cluster, ClusterNode node) {
         byte[] address = cluster.values(ADDRESSES).get(Integer.toString(node.id()));
         return address == null ? "" : new String(address, StandardCharsets.UTF_8);
     }
@@ -85,21 +85,21 @@ public final class Neighbours implements AutoCloseable {
      * @throws IOException if no response arrives; the message names the node and the cause
      * @throws HttpError   if reading the request body throws it
      */
-    public HttpResponse<byte[]> call(ClusterNode node, String method, String target, Map<String, String> headers, BodyPublisher body, Duration limit)
+    public HttpResponse<byte[]> call(ClusterNode node, String method, String target, Map<String, String> headers, BodyPublisher body, Duration timeout)
             throws IOException, InterruptedException {
         Cluster cluster = cluster();
-        String address = cluster == null ? "" : rest(cluster, node);
+        String address = cluster == null ? "" : restAddress(cluster, node);
         if (address.isEmpty()) {
             throw new IOException(name(node) + " has not published its REST address yet");
         }
-        Map<String, String> addressed = new HashMap<>(headers);
-        addressed.put(ADDRESSEE, addressee(node.id()));
-        addressed.putAll(policy.nodeHeaders(cluster, self()));
-        return client().send(name(node), policy.nodeAddress(node, address), method, target, addressed, body, limit);
+        Map<String, String> allHeaders = new HashMap<>(headers);
+        allHeaders.put(TARGET_NODE_HEADER, targetId(node.id()));
+        allHeaders.putAll(policy.nodeHeaders(cluster, self()));
+        return client().send(name(node), policy.nodeAddress(node, address), method, target, allHeaders, body, timeout);
     }
 
     /** Includes the cluster id, because another cluster on the same machine may have taken a stopped node's port. */
-    private String addressee(int node) {
+    private String targetId(int node) {
         Broker broker = service(Broker.class);
         return (broker == null ? "" : broker.clusterId()) + "/" + node;
     }
@@ -110,16 +110,16 @@ public final class Neighbours implements AutoCloseable {
      * @throws HttpError if the request is addressed to a different node
      */
     boolean isFromNode(Map<String, String> headers) {
-        String addressee = headers.get("millrace-node");
-        if (addressee != null && self() < 0) {
+        String targetNode = headers.get("millrace-node");
+        if (targetNode != null && self() < 0) {
             throw new HttpError(503, "this node is starting or stopping; try again in a moment");
         }
-        if (addressee != null && !addressee.equals(addressee(self()))) {
-            String node = addressee.substring(addressee.lastIndexOf('/') + 1);
+        if (targetNode != null && !targetNode.equals(targetId(self()))) {
+            String node = targetNode.substring(targetNode.lastIndexOf('/') + 1);
             throw new HttpError(503, "this request is for node " + node + " of its cluster but reached node " + self() + ": the REST address of that node"
                     + " points here; restart it with http.listen set to an address that the other nodes can reach");
         }
-        return addressee != null;
+        return targetNode != null;
     }
 
     private synchronized NodeClient client() {

@@ -16,48 +16,48 @@ import java.util.Map;
 import java.util.Set;
 
 /** Forwards a request to the leader of the role ("duty") that its resource belongs to. */
-final class Forwarding {
+final class RequestForwarder {
 
     /** Exceeds the longest timeout of any resource, so the client gets the resource's own response. */
-    private static final Duration LIMIT = Duration.ofSeconds(110);
+    private static final Duration TIMEOUT = Duration.ofSeconds(110);
     /** The request headers that resources read. The others concern only the hop from the client to this node. */
-    static final Set<String> REQUEST = Set.of("accept", "accept-language", "authorization", "content-encoding", "content-type", "cookie",
+    static final Set<String> FORWARDED_HEADERS = Set.of("accept", "accept-language", "authorization", "content-encoding", "content-type", "cookie",
             "if-match", "if-none-match", "user-agent");
     /** Response headers that each server sets itself. */
-    private static final Set<String> OWN = Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
-    private static final String SOON = "; another node takes over within seconds, so try again, and run 'millrace status' if the error persists";
+    private static final Set<String> HOP_HEADERS = Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
+    private static final String RETRY_HINT = "; another node takes over within seconds, so try again, and run 'millrace status' if the error persists";
 
-    private final Neighbours neighbours;
+    private final PeerNodes peers;
 
-    Forwarding(Neighbours neighbours) {
-        this.neighbours = neighbours;
+    RequestForwarder(PeerNodes peers) {
+        this.peers = peers;
     }
 
     /** @return null if this node is the leader and must handle the request itself */
-    HttpAnswer answer(String duty, Cluster cluster, URI target, HttpCall call) throws InterruptedException {
-        if (cluster.has(duty)) {
+    HttpAnswer forward(String role, Cluster cluster, URI target, HttpCall call) throws InterruptedException {
+        if (cluster.has(role)) {
             return null;
         }
-        ClusterNode holder = cluster.holder(duty);
-        int self = neighbours.self();
-        if (neighbours.isFromNode(call.headers())) {
-            throw new HttpError(503, "node " + self + " received a forwarded request but is not the leader for '" + duty + "'"
-                    + (holder == null || holder.id() == self ? "" : "; the leader is " + Neighbours.name(holder)) + "; try again in a moment");
+        ClusterNode leader = cluster.holder(role);
+        int self = peers.self();
+        if (peers.isFromNode(call.headers())) {
+            throw new HttpError(503, "node " + self + " received a forwarded request but is not the leader for '" + role + "'"
+                    + (leader == null || leader.id() == self ? "" : "; the leader is " + PeerNodes.name(leader)) + "; try again in a moment");
         }
-        if (holder == null) {
-            throw new HttpError(503, "there is no leader for '" + duty + "' at the moment" + SOON);
+        if (leader == null) {
+            throw new HttpError(503, "there is no leader for '" + role + "' at the moment" + RETRY_HINT);
         }
-        if (holder.id() == self) {
-            throw new HttpError(503, Neighbours.name(holder) + " is the leader for '" + duty + "' but cannot reach the other nodes; start the nodes that are"
+        if (leader.id() == self) {
+            throw new HttpError(503, PeerNodes.name(leader) + " is the leader for '" + role + "' but cannot reach the other nodes; start the nodes that are"
                     + " down, or send the request to another node ('millrace status' lists them)");
         }
         Map<String, String> headers = new HashMap<>(call.headers());
-        headers.keySet().retainAll(REQUEST);
+        headers.keySet().retainAll(FORWARDED_HEADERS);
         String query = target.getRawQuery() == null ? "" : "?" + target.getRawQuery();
         try {
-            return answer(neighbours.call(holder, call.method(), path(target) + query, headers, body(call), LIMIT));
-        } catch (IOException silent) {
-            throw new HttpError(503, silent.getMessage() + "; it is the leader for '" + duty + "'" + SOON);
+            return forward(peers.call(leader, call.method(), path(target) + query, headers, body(call), TIMEOUT));
+        } catch (IOException e) {
+            throw new HttpError(503, e.getMessage() + "; it is the leader for '" + role + "'" + RETRY_HINT);
         }
     }
 
@@ -74,10 +74,10 @@ final class Forwarding {
         return length == null ? stream : BodyPublishers.fromPublisher(stream, Long.parseLong(length));
     }
 
-    static HttpAnswer answer(HttpResponse<byte[]> response) {
+    static HttpAnswer forward(HttpResponse<byte[]> response) {
         Map<String, String> headers = new HashMap<>();
         response.headers().map().forEach((name, values) -> headers.put(name, String.join(", ", values)));
-        headers.keySet().removeAll(OWN);
+        headers.keySet().removeAll(HOP_HEADERS);
         return new HttpAnswer(response.statusCode(), headers, response.body());
     }
 }

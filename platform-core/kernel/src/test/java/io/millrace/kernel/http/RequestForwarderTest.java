@@ -29,9 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.launch.Framework;
 
 /** Two nodes; node 2 is the leader for the role "painting". */
-class ForwardingTest {
+class RequestForwarderTest {
 
-    private static final int LARGEST_BODY = 1000;
+    private static final int MAX_BODY_BYTES = 1000;
 
     @TempDir
     Path temp;
@@ -47,12 +47,12 @@ class ForwardingTest {
             Framework framework = new FrameworkFactory().newFramework(Map.of("org.osgi.framework.storage", temp.resolve("cache" + id).toString()));
             framework.start();
             frameworks.add(framework);
-            listeners.add(HttpListener.open(framework.getBundleContext(), "127.0.0.1:0", LARGEST_BODY));
+            listeners.add(HttpListener.open(framework.getBundleContext(), "127.0.0.1:0", MAX_BODY_BYTES));
             framework.getBundleContext().registerService(HttpResource.class, new Painting(id), null);
             cluster.join(id, framework.getBundleContext());
-            cluster.put(Neighbours.ADDRESSES, Integer.toString(id), listeners.getLast().address().getBytes(StandardCharsets.UTF_8));
+            cluster.put(PeerNodes.ADDRESSES, Integer.toString(id), listeners.getLast().address().getBytes(StandardCharsets.UTF_8));
         }
-        cluster.give("painting", 2);
+        cluster.setLeader("painting", 2);
     }
 
     @AfterEach
@@ -81,9 +81,9 @@ class ForwardingTest {
         @Override
         public HttpAnswer handle(HttpCall call) throws IOException {
             try (InputStream body = call.body()) {
-                String told = "node " + node + ": " + call.method() + " " + call.path() + " " + call.query() + " "
+                String echo = "node " + node + ": " + call.method() + " " + call.path() + " " + call.query() + " "
                         + call.headers().get("content-type") + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8);
-                return new HttpAnswer(202, Map.of("Content-Type", "text/x-echo", "Location", "/pictures/1"), told.getBytes(StandardCharsets.UTF_8));
+                return new HttpAnswer(202, Map.of("Content-Type", "text/x-echo", "Location", "/pictures/1"), echo.getBytes(StandardCharsets.UTF_8));
             }
         }
     }
@@ -97,60 +97,60 @@ class ForwardingTest {
     }
 
     @Test
-    void theNodeThatHasTheDutyAnswersWhateverNodeIsAsked() throws Exception {
-        HttpResponse<String> answer = send(first("/pictures/a%2Fb?size=x%20y&size=2").method("PATCH", BodyPublishers.ofString("grün"))
+    void requestsAreForwardedToTheLeader() throws Exception {
+        HttpResponse<String> response = send(first("/pictures/a%2Fb?size=x%20y&size=2").method("PATCH", BodyPublishers.ofString("grün"))
                 .header("Content-Type", "text/x-colour"));
-        assertThat(answer.body()).isEqualTo("node 2: PATCH [pictures, a/b] {size=[x y, 2]} text/x-colour grün");
-        assertThat(answer.statusCode()).isEqualTo(202);
-        assertThat(answer.headers().firstValue("content-type")).hasValue("text/x-echo");
-        assertThat(answer.headers().firstValue("location")).hasValue("/pictures/1");
-        assertThat(answer.headers().allValues("date")).hasSize(1);
+        assertThat(response.body()).isEqualTo("node 2: PATCH [pictures, a/b] {size=[x y, 2]} text/x-colour grün");
+        assertThat(response.statusCode()).isEqualTo(202);
+        assertThat(response.headers().firstValue("content-type")).hasValue("text/x-echo");
+        assertThat(response.headers().firstValue("location")).hasValue("/pictures/1");
+        assertThat(response.headers().allValues("date")).hasSize(1);
         assertThat(send(first("/pictures")).body()).startsWith("node 2: GET [pictures]");
         assertThat(send(first("/pictures").method("HEAD", BodyPublishers.noBody())).statusCode()).isEqualTo(202);
-        cluster.give("painting", 1);
+        cluster.setLeader("painting", 1);
         assertThat(send(first("/pictures")).body()).startsWith("node 1: ");
     }
 
     @Test
-    void aBodyOfUnknownLengthIsStreamedAndATooLargeOneRefusedAtTheFirstNode() throws Exception {
-        byte[] full = new byte[LARGEST_BODY];
+    void aChunkedBodyIsStreamedAndAnOversizedOneIsRejectedByTheFirstNode() throws Exception {
+        byte[] full = new byte[MAX_BODY_BYTES];
         assertThat(send(first("/pictures").POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(full)))).statusCode()).isEqualTo(202);
-        byte[] large = new byte[LARGEST_BODY + 1];
+        byte[] large = new byte[MAX_BODY_BYTES + 1];
         assertThat(send(first("/pictures").POST(BodyPublishers.ofByteArray(large))).statusCode()).isEqualTo(413);
         assertThat(send(first("/pictures").POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large)))).statusCode()).isEqualTo(413);
     }
 
     @Test
-    void pagesOfOthersAreKeptAwayAtTheFirstNode() throws Exception {
+    void crossOriginRequestsAreDeniedByTheFirstNode() throws Exception {
         assertThat(send(first("/pictures").header("Origin", "http://evil.example")).statusCode()).isEqualTo(403);
         assertThat(send(first("/pictures").header("Origin", "http://" + listeners.getFirst().address())).statusCode()).isEqualTo(202);
     }
 
     @Test
-    void whereNobodyCanAnswerTheSentenceNamesTheNodeAndWhatToDo() throws Exception {
-        cluster.give("painting", 1);
-        cluster.isLive(1, false);
+    void anUnavailableLeaderIsReportedWithTheFix() throws Exception {
+        cluster.setLeader("painting", 1);
+        cluster.setLive(1, false);
         assertUnavailable(send(first("/pictures")), "node 1 (node1:9092) is the leader for 'painting' but cannot reach the other nodes", "start the nodes");
-        cluster.isLive(1, true);
-        cluster.give("painting", 2);
+        cluster.setLive(1, true);
+        cluster.setLeader("painting", 2);
         listeners.getLast().close();
         assertUnavailable(send(first("/pictures")), "node 2 (node2:9092) is unreachable at " + listeners.getLast().address(), "try again");
     }
 
     @Test
-    void aRequestIsLedOnOnce() throws Exception {
+    void aRequestIsForwardedOnlyOnce() throws Exception {
         HttpResponse<String> second = send(first("/pictures").header("Millrace-Node", "test-cluster/1"));
         assertUnavailable(second, "node 1 received a forwarded request", "the leader is node 2 (node2:9092)", "try again");
     }
 
     @Test
-    void anAddressThatLeadsToAnotherNodeIsTold() throws Exception {
-        cluster.put(Neighbours.ADDRESSES, "2", listeners.getFirst().address().getBytes(StandardCharsets.UTF_8));
+    void anAddressThatPointsToTheWrongNodeIsReported() throws Exception {
+        cluster.put(PeerNodes.ADDRESSES, "2", listeners.getFirst().address().getBytes(StandardCharsets.UTF_8));
         assertUnavailable(send(first("/pictures")), "this request is for node 2 of its cluster but reached node 1", "http.listen");
     }
 
-    private static void assertUnavailable(HttpResponse<String> answer, String... parts) {
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(503);
-        assertThat(answer.body()).contains(parts);
+    private static void assertUnavailable(HttpResponse<String> response, String... parts) {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(503);
+        assertThat(response.body()).contains(parts);
     }
 }

@@ -10,18 +10,18 @@ import java.util.stream.Stream;
  * @param name      unique per node, because browsers share cookies among all ports of a host
  * @param encrypted whether the browser may send it over TLS only
  */
-record Cookie(String name, boolean encrypted) {
+record SessionCookie(String name, boolean encrypted) {
 
     Optional<String> read(Map<String, String> headers) {
-        return Stream.of(headers.getOrDefault("cookie", "").split("[;,]")).map(String::strip).filter(one -> one.startsWith(name + "="))
-                .map(one -> one.substring(name.length() + 1)).findFirst();
+        return Stream.of(headers.getOrDefault("cookie", "").split("[;,]")).map(String::strip).filter(pair -> pair.startsWith(name + "="))
+                .map(pair -> pair.substring(name.length() + 1)).findFirst();
     }
 
     Map<String, String> set(String secret) {
         return Map.of("Set-Cookie", name + "=" + secret + "; Path=/; HttpOnly; SameSite=Strict" + (encrypted ? "; Secure" : ""), "Cache-Control", "no-store");
     }
 
-    Map<String, String> removed() {
+    Map<String, String> clear() {
         return Map.of("Set-Cookie", name + "=; Path=/; Max-Age=0; HttpOnly; SameSite=Strict" + (encrypted ? "; Secure" : ""), "Cache-Control", "no-store");
     }
 }

@@ -10,73 +10,73 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Reconciles one local plugin with its cluster-wide desired state, using the same operations as an operator. */
-final class Alignment {
+final class PluginReconciler {
 
     private static final String TAG = "cluster";
 
     private final PluginStore store;
     private final Installation installation;
     private final String name;
-    private final SharedPlugin wanted;
+    private final SharedPlugin desired;
     /** The downloaded files of the versions that are not installed here. */
     private final Map<Build, Path> files = new HashMap<>();
 
-    Alignment(PluginStore store, Installation installation, String name, SharedPlugin wanted) {
+    PluginReconciler(PluginStore store, Installation installation, String name, SharedPlugin desired) {
         this.store = store;
         this.installation = installation;
         this.name = name;
-        this.wanted = wanted;
+        this.desired = desired;
     }
 
     /** Downloads the missing files without changing any plugin. */
-    void prepare(NeighbourFiles source, Path work) throws IOException, InterruptedException {
-        if (wanted.current() != null && !isHere(wanted.current())) {
-            files.put(wanted.current(), source.get(wanted.current(), work.resolve("current")));
+    void prepare(PluginFileFetcher source, Path workDirectory) throws IOException, InterruptedException {
+        if (desired.current() != null && !isInstalled(desired.current())) {
+            files.put(desired.current(), source.get(desired.current(), workDirectory.resolve("current")));
         }
-        for (Build build : wanted.beside()) {
-            if (!isHere(build)) {
-                files.put(build, source.get(build, work.resolve(Integer.toString(files.size()))));
+        for (Build build : desired.beside()) {
+            if (!isInstalled(build)) {
+                files.put(build, source.get(build, workDirectory.resolve(Integer.toString(files.size()))));
             }
         }
     }
 
-    private boolean isHere(Build build) {
-        return store.state().version(name, build.version()).filter(build::is).isPresent();
+    private boolean isInstalled(Build build) {
+        return store.state().version(name, build.version()).filter(build::matches).isPresent();
     }
 
     void run() throws PluginException {
         StoredPlugin stored = store.state().plugins().get(name);
-        if (wanted.removed()) {
+        if (desired.removed()) {
             if (stored != null) {
                 installation.remove(name);
             }
             return;
         }
-        if (wanted.current() == null) {
-            takeOwn(stored);
+        if (desired.current() == null) {
+            restoreShipped(stored);
         } else if (stored == null) {
-            installation.install(name, delivery(wanted.current()));
-        } else if (!wanted.current().is(stored)) {
-            installation.update(name, delivery(wanted.current()));
+            installation.install(name, delivery(desired.current()));
+        } else if (!desired.current().matches(stored)) {
+            installation.update(name, delivery(desired.current()));
         }
-        for (Build build : wanted.beside()) {
-            if (!isHere(build)) {
+        for (Build build : desired.beside()) {
+            if (!isInstalled(build)) {
                 installation.installBeside(delivery(build));
             }
         }
         for (StoredPlugin other : store.state().beside()) {
-            if (other.name().equals(name) && wanted.beside().stream().noneMatch(build -> build.is(other))) {
+            if (other.name().equals(name) && desired.beside().stream().noneMatch(build -> build.matches(other))) {
                 installation.removeBeside(name, other.version());
             }
         }
     }
 
     /** Rolls back to the version that shipped with the distribution. */
-    private void takeOwn(StoredPlugin stored) throws PluginException {
+    private void restoreShipped(StoredPlugin stored) throws PluginException {
         if (stored == null || stored.origin() == Origin.OPERATOR) {
-            StoredPlugin own = store.kept(name).stream().filter(plugin -> plugin.origin() == Origin.SHIPPED).findFirst()
+            StoredPlugin shipped = store.kept(name).stream().filter(plugin -> plugin.origin() == Origin.SHIPPED).findFirst()
                     .orElseThrow(() -> new PluginException("the version that shipped with this node is no longer retained; update the plugin from a file"));
-            installation.rollback(name, own.version());
+            installation.rollback(name, shipped.version());
         }
     }
 

@@ -1,7 +1,7 @@
 package io.millrace.kernel.plugin;
 
 import io.millrace.api.cluster.ClusterNode;
-import io.millrace.kernel.http.Neighbours;
+import io.millrace.kernel.http.PeerNodes;
 import io.millrace.kernel.plugin.SharedPlugin.Build;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -16,30 +16,30 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Fetches plugin files from the local store or from another node. */
-final class NeighbourFiles {
+final class PluginFileFetcher {
 
-    private static final Duration PART_LIMIT = Duration.ofSeconds(30);
+    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(30);
 
     private final PluginStore store;
-    private final Neighbours neighbours;
+    private final PeerNodes peers;
 
-    NeighbourFiles(PluginStore store, Neighbours neighbours) {
+    PluginFileFetcher(PluginStore store, PeerNodes peers) {
         this.store = store;
-        this.neighbours = neighbours;
+        this.peers = peers;
     }
 
     /**
      * @param directory the target directory, which this method creates
      * @throws IOException if no live node has the file; the message lists the nodes
      */
-    Path get(Build build, Path folder) throws IOException, InterruptedException {
-        Path file = Files.createDirectories(folder).resolve(Path.of(build.file()).getFileName());
-        Optional<Path> here = store.content(build.content());
-        if (here.isPresent()) {
-            return Files.copy(here.get(), file);
+    Path get(Build build, Path directory) throws IOException, InterruptedException {
+        Path file = Files.createDirectories(directory).resolve(Path.of(build.file()).getFileName());
+        Optional<Path> local = store.content(build.content());
+        if (local.isPresent()) {
+            return Files.copy(local.get(), file);
         }
         List<String> reasons = new ArrayList<>();
-        for (ClusterNode node : neighbours.others()) {
+        for (ClusterNode node : peers.others()) {
             try {
                 fetch(node, build, file);
                 return file;
@@ -55,17 +55,17 @@ final class NeighbourFiles {
         try (OutputStream out = Files.newOutputStream(file)) {
             for (long from = 0; from < build.size(); ) {
                 String target = "/plugins/files/" + build.content() + "?from=" + from;
-                HttpResponse<byte[]> part = neighbours.call(node, "GET", target, Map.of(), BodyPublishers.noBody(), PART_LIMIT);
-                if (part.statusCode() != 200 || part.body().length == 0) {
-                    throw new IOException(Neighbours.name(node) + " does not have it");
+                HttpResponse<byte[]> chunk = peers.call(node, "GET", target, Map.of(), BodyPublishers.noBody(), CHUNK_TIMEOUT);
+                if (chunk.statusCode() != 200 || chunk.body().length == 0) {
+                    throw new IOException(PeerNodes.name(node) + " does not have it");
                 }
-                out.write(part.body());
-                from += part.body().length;
+                out.write(chunk.body());
+                from += chunk.body().length;
             }
         }
         String sha256 = StagedPlugin.sha256(file);
         if (!sha256.equals(build.content())) {
-            throw new IOException(Neighbours.name(node) + " sent a file with SHA-256 " + sha256 + ", expected " + build.content());
+            throw new IOException(PeerNodes.name(node) + " sent a file with SHA-256 " + sha256 + ", expected " + build.content());
         }
     }
 }

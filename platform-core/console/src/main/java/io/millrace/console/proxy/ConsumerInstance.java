@@ -21,104 +21,104 @@ import org.apache.kafka.common.TopicPartition;
  * One consumer and what it has read and not handed out yet, since answers are as large as the client wants. What is handed out is committed when
  * the client comes for more or leaves, unless it commits itself: a client that dies with an answer gets it again. Thread-safe: one call at a time.
  */
-final class Instance implements ConsumerRebalanceListener, AutoCloseable {
+final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable {
 
     private final Consumer<byte[], byte[]> consumer;
     private final ConsumerSettings settings;
-    private final boolean commits;
-    private final Deque<ConsumerRecord<byte[], byte[]>> waiting = new ArrayDeque<>();
+    private final boolean autoCommit;
+    private final Deque<ConsumerRecord<byte[], byte[]>> buffered = new ArrayDeque<>();
     /** Of what was handed out and is not committed. */
-    private final Map<TopicPartition, OffsetAndMetadata> reached = new HashMap<>();
+    private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
     /** Partitions whose position the client has set, and has neither read from nor committed since. */
-    private final Set<TopicPartition> moved = new HashSet<>();
+    private final Set<TopicPartition> repositioned = new HashSet<>();
     private volatile long usedAt = System.nanoTime();
 
-    Instance(Consumer<byte[], byte[]> consumer, ConsumerSettings settings) {
+    ConsumerInstance(Consumer<byte[], byte[]> consumer, ConsumerSettings settings) {
         this.consumer = consumer;
         this.settings = settings;
-        this.commits = settings.autoCommit();
+        this.autoCommit = settings.autoCommit();
     }
 
     ConsumerSettings settings() {
         return settings;
     }
 
-    interface Taker {
-        void take(ConsumerRecord<byte[], byte[]> record);
+    interface RecordSink {
+        void accept(ConsumerRecord<byte[], byte[]> record);
     }
 
     /** @param wait for the first record */
-    synchronized void read(Duration wait, long mostBytes, Taker taker) {
-        use();
-        if (commits) {
-            commitReached();
+    synchronized void read(Duration wait, long maxBytes, RecordSink sink) {
+        touch();
+        if (autoCommit) {
+            commitDelivered();
         }
-        if (waiting.isEmpty()) {
+        if (buffered.isEmpty()) {
             poll(wait);
         }
-        Map<TopicPartition, OffsetAndMetadata> handed = new HashMap<>();
-        int taken = 0;
+        Map<TopicPartition, OffsetAndMetadata> delivered = new HashMap<>();
+        int count = 0;
         long bytes = 0;
-        for (ConsumerRecord<byte[], byte[]> record : waiting) {
+        for (ConsumerRecord<byte[], byte[]> record : buffered) {
             bytes += Math.max(record.serializedKeySize(), 0) + Math.max(record.serializedValueSize(), 0);
-            if (taken > 0 && bytes > mostBytes) {
+            if (count > 0 && bytes > maxBytes) {
                 break;
             }
             try {
-                taker.take(record);
-            } catch (ProxyError unreadable) {
+                sink.accept(record);
+            } catch (ProxyError e) {
                 // Those before it are handed out first.
-                if (taken == 0) {
-                    throw unreadable;
+                if (count == 0) {
+                    throw e;
                 }
                 break;
             }
-            handed.put(new TopicPartition(record.topic(), record.partition()), new OffsetAndMetadata(record.offset() + 1));
-            taken++;
+            delivered.put(new TopicPartition(record.topic(), record.partition()), new OffsetAndMetadata(record.offset() + 1));
+            count++;
         }
-        for (int i = 0; i < taken; i++) {
-            waiting.remove();
+        for (int i = 0; i < count; i++) {
+            buffered.remove();
         }
-        reached.putAll(handed);
-        moved.removeAll(handed.keySet());
-        use();
+        uncommitted.putAll(delivered);
+        repositioned.removeAll(delivered.keySet());
+        touch();
     }
 
     private void poll(Duration wait) {
         try {
-            consumer.poll(wait).forEach(waiting::add);
+            consumer.poll(wait).forEach(buffered::add);
         } catch (IllegalStateException _) {
             throw new ProxyError(ProxyError.ILLEGAL_STATE, "this consumer has nothing to read; post a subscription or assignments first");
         }
     }
 
-    private void commitReached() {
-        if (!reached.isEmpty()) {
-            consumer.commitSync(reached);
-            reached.clear();
+    private void commitDelivered() {
+        if (!uncommitted.isEmpty()) {
+            consumer.commitSync(uncommitted);
+            uncommitted.clear();
         }
     }
 
     /** Commits all that was handed out, and the positions that the client has set. */
     synchronized void commit() {
-        use();
-        for (TopicPartition partition : moved) {
-            long next = waiting.stream().filter(record -> record.partition() == partition.partition() && record.topic().equals(partition.topic()))
+        touch();
+        for (TopicPartition partition : repositioned) {
+            long next = buffered.stream().filter(record -> record.partition() == partition.partition() && record.topic().equals(partition.topic()))
                     .mapToLong(ConsumerRecord::offset).findFirst().orElseGet(() -> consumer.position(partition));
-            reached.put(partition, new OffsetAndMetadata(next));
+            uncommitted.put(partition, new OffsetAndMetadata(next));
         }
-        moved.clear();
-        commitReached();
+        repositioned.clear();
+        commitDelivered();
     }
 
     /** @param offsets of the next records to read */
     synchronized void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        use();
+        touch();
         consumer.commitSync(offsets);
     }
 
     synchronized Map<TopicPartition, OffsetAndMetadata> committed(Collection<TopicPartition> partitions) {
-        use();
+        touch();
         return consumer.committed(new HashSet<>(partitions));
     }
 
@@ -131,16 +131,16 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
     }
 
     synchronized void assign(List<TopicPartition> partitions) {
-        use();
-        Set<TopicPartition> given = new HashSet<>(consumer.assignment());
-        given.removeAll(partitions);
+        touch();
+        Set<TopicPartition> revoked = new HashSet<>(consumer.assignment());
+        revoked.removeAll(partitions);
         change(() -> consumer.assign(partitions));
         // What is waiting of the others stays, because their positions are already behind it.
-        onPartitionsRevoked(given);
+        onPartitionsRevoked(revoked);
     }
 
     private void subscribe(Runnable subscription) {
-        use();
+        touch();
         change(subscription);
     }
 
@@ -153,23 +153,23 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
     }
 
     synchronized void unsubscribe() {
-        use();
-        if (commits) {
-            commitReached();
+        touch();
+        if (autoCommit) {
+            commitDelivered();
         }
         consumer.unsubscribe();
-        waiting.clear();
-        reached.clear();
-        moved.clear();
+        buffered.clear();
+        uncommitted.clear();
+        repositioned.clear();
     }
 
     synchronized Set<String> subscription() {
-        use();
+        touch();
         return consumer.subscription();
     }
 
     synchronized Set<TopicPartition> assignment() {
-        use();
+        touch();
         return consumer.assignment();
     }
 
@@ -179,7 +179,7 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
         partitions.addAll(times.keySet());
         requireAssigned(partitions);
         Map<TopicPartition, OffsetAndTimestamp> found = times.isEmpty() ? Map.of() : consumer.offsetsForTimes(times);
-        forget(partitions);
+        discardBuffered(partitions);
         moveTo(offsets);
         for (TopicPartition partition : times.keySet()) {
             if (found.get(partition) == null) {
@@ -195,7 +195,7 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
     }
 
     synchronized void seekToBeginning(List<TopicPartition> partitions) {
-        forget(partitions);
+        discardBuffered(partitions);
         consumer.seekToBeginning(partitions);
     }
 
@@ -203,12 +203,12 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
         requireAssigned(partitions);
         // The end as it is now: the consumer's own seekToEnd would skip what is written until the next request.
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-        forget(partitions);
+        discardBuffered(partitions);
         moveTo(ends);
     }
 
     private void requireAssigned(Collection<TopicPartition> partitions) {
-        use();
+        touch();
         for (TopicPartition partition : partitions) {
             if (!consumer.assignment().contains(partition)) {
                 throw new ProxyError(ProxyError.ILLEGAL_STATE, "this consumer does not have " + partition + "; a subscribed one gets its partitions with its first /records");
@@ -216,26 +216,26 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
         }
     }
 
-    private void forget(Collection<TopicPartition> partitions) {
+    private void discardBuffered(Collection<TopicPartition> partitions) {
         requireAssigned(partitions);
-        waiting.removeIf(record -> partitions.contains(new TopicPartition(record.topic(), record.partition())));
-        reached.keySet().removeAll(partitions);
-        moved.addAll(partitions);
+        buffered.removeIf(record -> partitions.contains(new TopicPartition(record.topic(), record.partition())));
+        uncommitted.keySet().removeAll(partitions);
+        repositioned.addAll(partitions);
     }
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-        if (commits) {
-            commitReached();
+        if (autoCommit) {
+            commitDelivered();
         }
         onPartitionsLost(partitions);
     }
 
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
-        waiting.removeIf(record -> partitions.contains(new TopicPartition(record.topic(), record.partition())));
-        reached.keySet().removeAll(partitions);
-        moved.removeAll(partitions);
+        buffered.removeIf(record -> partitions.contains(new TopicPartition(record.topic(), record.partition())));
+        uncommitted.keySet().removeAll(partitions);
+        repositioned.removeAll(partitions);
     }
 
     @Override
@@ -243,22 +243,22 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
         // They begin at what is committed.
     }
 
-    private void use() {
+    private void touch() {
         usedAt = System.nanoTime();
     }
 
     /** The client is done, also with its last answer. */
-    synchronized void leave() {
+    synchronized void commitAndClose() {
         try (consumer) {
-            if (commits) {
-                commitReached();
+            if (autoCommit) {
+                commitDelivered();
             }
         }
     }
 
     /** @return whether it is closed now */
-    boolean closeIfIdle(Duration longest) {
-        if (System.nanoTime() - usedAt < longest.toNanos()) {
+    boolean closeIfIdle(Duration idleTimeout) {
+        if (System.nanoTime() - usedAt < idleTimeout.toNanos()) {
             return false;
         }
         close();
@@ -268,7 +268,7 @@ final class Instance implements ConsumerRebalanceListener, AutoCloseable {
     /** The client does not come back: its last answer is for another one. */
     @Override
     public synchronized void close() {
-        reached.clear();
+        uncommitted.clear();
         consumer.close();
     }
 }

@@ -1,0 +1,49 @@
+package io.millrace.kernel.http;
+
+import io.millrace.api.cluster.ClusterNode;
+import io.millrace.api.http.HttpAnswer;
+import io.millrace.api.http.OtherNodes;
+import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the same request to all other live nodes concurrently. */
+public record ScatterGather(PeerNodes peers) implements OtherNodes {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ScatterGather.class);
+
+    @Override
+    public int self() {
+        return peers.self();
+    }
+
+    @Override
+    public Map<Integer, HttpAnswer> ask(String method, String target, Map<String, String> headers, Duration timeout) throws InterruptedException {
+        Map<String, String> forwardedHeaders = new HashMap<>(headers);
+        forwardedHeaders.keySet().retainAll(RequestForwarder.FORWARDED_HEADERS);
+        Map<Integer, HttpAnswer> responses = new ConcurrentSkipListMap<>();
+        List<Thread> threads = new ArrayList<>();
+        for (ClusterNode node : peers.others()) {
+            threads.add(Thread.ofVirtual().start(() -> {
+                try {
+                    responses.put(node.id(), RequestForwarder.forward(peers.call(node, method, target, forwardedHeaders, BodyPublishers.noBody(), timeout)));
+                } catch (IOException e) {
+                    LOG.debug("{} {}: {}", method, target, e.getMessage());
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+            }));
+        }
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        return responses;
+    }
+}
