@@ -46,7 +46,7 @@ class BeginningTest {
         Beginning without = beginning(visits("t2", true), AT_SEVEN, Map.of());
 
         assertThat(without.positions()).isEqualTo(Map.of(VISITS, 2L));
-        assertThat(without.notes()).singleElement().asString().contains("[visits]", "made anew", "state from before stays");
+        assertThat(without.notes()).singleElement().asString().contains("[visits]", "recreated", "keeps its existing state");
         assertThat(beginning(visits("t2", true), AT_SEVEN, Map.of(VISITS, 7L))).as("an offset of the old topic that came too late").isEqualTo(without);
     }
 

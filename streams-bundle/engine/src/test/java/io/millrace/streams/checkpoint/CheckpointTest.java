@@ -61,7 +61,7 @@ class CheckpointTest {
 
         assertThat(counted.problem(summing(Serdes.Long()))).isEmpty();
         assertThat(counted.problem(summing(Serdes.Double()))).hasValueSatisfying(problem -> assertThat(problem)
-                .contains("values of store sums are of the type Long and would be of Double"));
+                .contains("values of store sums have type Long and would have type Double"));
         assertThat(counted.problem(summing(Serdes.serdeFrom(Serdes.Long().serializer(), Serdes.Long().deserializer())))).as("may read it").isEmpty();
     }
 
