@@ -64,7 +64,7 @@ final class Outcomes implements TestExecutionListener {
         }
     }
 
-    /** A dynamic test has no source of its own; its factory is the nearest thing that can be selected. */
+    /** A dynamic test has no source, so this returns its factory, the nearest ancestor that can be selected. */
     private Test locate(TestIdentifier test) {
         for (Optional<TestIdentifier> next = Optional.of(test); next.isPresent(); next = plan.getParent(next.get())) {
             TestSource source = next.get().getSource().orElse(null);

@@ -7,12 +7,12 @@ public final class Seed {
 
     private Seed() {}
 
-    /** A class that calls this is tagged {@link Suite#SEEDED}, or belongs to a named suite. */
+    /** Returns the seed. A class that calls this must be tagged {@link Suite#SEEDED} or belong to a named suite. */
     public static long get() {
         return VALUE;
     }
 
-    /** How many seeds a simulation plays: this many, times {@code -Dseeds.factor}, unless {@code -Dseeds=N} is given. */
+    /** Returns the number of seeds to simulate: {@code -Dseeds=N}, or else {@code inGate} times {@code -Dseeds.factor}. */
     public static int count(int inGate) {
         return Integer.getInteger("seeds", inGate * Integer.getInteger("seeds.factor", 1));
     }

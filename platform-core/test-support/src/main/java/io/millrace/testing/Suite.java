@@ -6,16 +6,16 @@ package io.millrace.testing;
  */
 public final class Suite {
 
-    /** Repeated kills, power loss, full disks and cut connections under load. */
+    /** Repeated kills, power loss, full disks and connection resets under load. */
     public static final String FAULTS = "faults";
 
-    /** Other people's clients, plugins, servers and package managers, and the examples in the docs. */
+    /** Third-party clients, plugins, servers and package managers, and the examples in the docs. */
     public static final String COMPAT = "compat";
 
-    /** Asserts on wall-clock time or measures throughput; runs with nothing beside it. */
+    /** Asserts on wall-clock time or measures throughput; runs alone. */
     public static final String TIMING = "timing";
 
-    /** Coverage-guided fuzzing, and searches of the simulators for planted defects. */
+    /** Coverage-guided fuzzing, and simulator searches for injected defects. */
     public static final String SEARCH = "search";
 
     /** Runs in the gate with the fixed {@link Seed}, and again in the search suite with a new one. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records over HTTP. Statuses, error codes and offsets are those of confluentinc/kafka-rest. */
+/** Tests the REST proxy. The expected statuses, error codes and offsets are those of confluentinc/kafka-rest. */
 class RestProxyIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -61,7 +61,7 @@ class RestProxyIT {
         millrace.close();
     }
 
-    /** @param body with ' for " */
+    /** @param body JSON with single quotes in place of double quotes */
     private static Answer ask(String method, String path, String body) throws IOException, InterruptedException {
         String type = path.startsWith("/v3") ? "application/json" : "application/vnd.kafka.json.v2+json";
         HttpResponse<String> response = HTTP.send(HttpRequest.newBuilder(URI.create(millrace.url() + path))
@@ -110,7 +110,7 @@ class RestProxyIT {
 
         ask("POST", consumer + "/positions", "{'timestamps': [" + partition + ", 'timestamp': '2026-01-01T12:00:00Z'}]}");
         assertThat(read(consumer, "&max_bytes=1", 1).getFirst().path("offset").asInt()).isEqualTo(1);
-        // The record that was fetched and not handed out survives a new assignment.
+        // A record that was fetched but not yet returned survives a new assignment.
         ask("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
         assertThat(read(consumer, "", 1).getFirst().path("offset").asInt()).isEqualTo(2);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(2_400)
 class RollingUpgradeIT {
 
-    /** The last one without a negotiated peer protocol and a metadata version. */
+    /** The last release without a negotiated peer protocol and a metadata version. */
     private static final String EARLIER = "45acb7fa";
     private static final String METADATA_VERSION = "millrace.metadata.version";
     private static final int NODES = 3;
@@ -49,7 +49,7 @@ class RollingUpgradeIT {
                 // While the next node is down, the majority consists of one node of each release.
                 restart(1, earlier, workload);
                 restart(1, Millrace.home(), workload);
-                assertThat(metadataVersion(0)).as("while a node of the earlier release is left").isZero();
+                assertThat(metadataVersion(0)).as("while a node of the earlier release remains").isZero();
                 restart(2, Millrace.home(), workload);
                 nodes.getFirst().await("the metadata version to rise", Duration.ofSeconds(120), () -> metadataVersion(0) > 0);
                 restart(1, Millrace.home(), workload);
@@ -72,7 +72,7 @@ class RollingUpgradeIT {
         workload.assertTopicsAndOffsetsAreThere(confirmed);
     }
 
-    /** As an operator does between two nodes. */
+    /** Waits for full replication, as an operator does before restarting the next node. */
     private void awaitInSync() {
         for (Millrace node : nodes) {
             node.await("all replicas to be in sync", Duration.ofSeconds(180), () -> {

@@ -23,7 +23,10 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-/** Measures how rows of a table are brought into topics, and what processor time the processes that do it need together. Prints each figure and keeps it. */
+/**
+ * Measures how fast the rows of a table reach a topic, and the total CPU time of the processes involved. Prints and
+ * records each measurement.
+ */
 final class RowMeter implements AutoCloseable {
 
     static final int ROWS = Integer.getInteger("millrace.database.rows", 200_000);
@@ -37,7 +40,7 @@ final class RowMeter implements AutoCloseable {
     private final KafkaConsumer<String, String> reader;
     private final Map<String, List<Double>> figures = new LinkedHashMap<>();
 
-    /** @param output what is shown if rows do not come */
+    /** @param output supplies the log that is shown if rows do not arrive */
     RowMeter(String name, String bootstrap, Supplier<String> output, ProcessHandle... processes) {
         this.name = name;
         this.output = output;
@@ -46,7 +49,7 @@ final class RowMeter implements AutoCloseable {
                 new StringDeserializer(), new StringDeserializer());
     }
 
-    /** Rows of about 100 bytes, none of them ever changed. */
+    /** Creates a fresh table with rows of about 100 bytes. */
     static void fill(Statement database) throws SQLException {
         database.execute("DROP TABLE IF EXISTS rows");
         database.execute("CREATE TABLE rows (id int PRIMARY KEY, name text, amount double precision, note text)");
@@ -55,24 +58,24 @@ final class RowMeter implements AutoCloseable {
         database.execute("CHECKPOINT");
     }
 
-    /** From when a fifth of the rows is there until all are. Looks seldom, so that looking costs nothing. */
+    /** Measures from when a fifth of the rows has arrived until all have. Polls rarely, to keep the overhead low. */
     void pace(String what, LongSupplier done) {
         await(what + " to begin", () -> done.getAsLong() >= ROWS / 5);
         long begun = done.getAsLong();
-        assertThat(begun).as("rows that were there at the first look: more are needed to tell a pace").isLessThan(ROWS);
+        assertThat(begun).as("rows at the first poll; more rows are needed to measure throughput").isLessThan(ROWS);
         long begin = System.nanoTime();
         long used = processorNanos();
-        await(what + " to end", () -> done.getAsLong() >= ROWS);
+        await(what + " to finish", () -> done.getAsLong() >= ROWS);
         double rows = ROWS - begun;
         tell(what + ", rows/s", rows * 1e9 / (System.nanoTime() - begin));
-        tell(what + ", us of processor time per row", (processorNanos() - used) / 1e3 / rows);
+        tell(what + ", us of CPU time per row", (processorNanos() - used) / 1e3 / rows);
     }
 
-    /** What a capture of the table does that has just been made, in the lanes that are asked for. */
+    /** Runs the selected measurements on a CDC connector that has just been created for the table. */
     void capture(Statement database, String topic, int singleChanges, Duration longestPause) throws SQLException {
         pace("snapshot", () -> end(topic));
         long before = end(topic);
-        await("the changes to be followed", () -> number(database, "SELECT count(*) FROM pg_replication_slots WHERE active") == 1);
+        await("streaming to start", () -> number(database, "SELECT count(*) FROM pg_replication_slots WHERE active") == 1);
         if (LANES.contains("changes")) {
             database.execute("UPDATE rows SET amount = amount + 1");
             pace("changes", () -> end(topic) - before);
@@ -82,7 +85,10 @@ final class RowMeter implements AutoCloseable {
         }
     }
 
-    /** From the commit of a change until it is read, one after the other. They come at any time, since a capture may look for them at intervals. */
+    /**
+     * Measures the latency from commit to consumer, one change at a time. The changes are randomly spaced, because a
+     * connector may poll at intervals.
+     */
     private void delay(Statement database, String topic, int changes, Duration longestPause) throws SQLException {
         TopicPartition partition = new TopicPartition(topic, 0);
         reader.assign(List.of(partition));
@@ -104,10 +110,10 @@ final class RowMeter implements AutoCloseable {
         }
         Arrays.sort(nanos);
         tell("a single change, ms (median)", nanos[changes / 2] / 1e6);
-        tell("a single change, ms (99 %)", nanos[changes * 99 / 100] / 1e6);
+        tell("a single change, ms (p99)", nanos[changes * 99 / 100] / 1e6);
     }
 
-    /** The marks that end transactions count, too: one in thousands. */
+    /** Returns the end offset, which also counts transaction markers (about one in thousands of records). */
     long end(String topic) {
         TopicPartition partition = new TopicPartition(topic, 0);
         List<PartitionInfo> there = reader.partitionsFor(topic);
@@ -127,7 +133,7 @@ final class RowMeter implements AutoCloseable {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end || !processes.stream().allMatch(ProcessHandle::isAlive)) {
-                throw new AssertionError(name + ": waited for " + what + ":\n" + output.get());
+                throw new AssertionError(name + ": timed out waiting for " + what + ":\n" + output.get());
             }
             Pause.aMoment();
         }
@@ -142,7 +148,7 @@ final class RowMeter implements AutoCloseable {
         figures.computeIfAbsent(what, _ -> new ArrayList<>()).add(value);
     }
 
-    /** Medians over the rounds, by what was measured. */
+    /** Returns the median over the rounds for each measurement. */
     Map<String, Double> medians() {
         Map<String, Double> medians = new LinkedHashMap<>();
         figures.forEach((what, values) -> medians.put(what, values.stream().sorted().skip(values.size() / 2).findFirst().orElseThrow()));

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keeps schemas in memory, by as much of the second version of Apicurio's REST interface as its converters ask for. */
+/** An in-memory schema registry with the part of Apicurio's v2 REST API that its converters use. */
 final class SchemaRegistry implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -54,7 +54,7 @@ final class SchemaRegistry implements AutoCloseable {
         } else if (id.matches() && Integer.parseInt(id.group(1)) <= schemas.size()) {
             send(exchange, 200, schemas.get(Integer.parseInt(id.group(1)) - 1));
         } else {
-            send(exchange, 404, "{\"error_code\":404,\"message\":\"there is no " + path + "\"}");
+            send(exchange, 404, "{\"error_code\":404,\"message\":\"not found: " + path + "\"}");
         }
     }
 

@@ -25,9 +25,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Checks that a cluster started from {@code data/format-2.tar.gz} has everything in it, and continues from there.
+ * Checks that a cluster started from {@code data/format-2.tar.gz} has all of the archive's data and resumes from it.
  *
- * <p>The archive holds the settings and the data directories of three nodes that require SCRAM logins over TLS:
+ * <p>The archive holds the settings and the data directories of three nodes that require SCRAM authentication over TLS:
  * <ul>
  * <li>the users {@code admin}, {@code reader} and {@code writer}, with passwords {@code NAME-test-only}, and four ACLs;
  * <li>{@code orders}, with three partitions of ten records, and the offsets of the group {@code readers} in them;
@@ -41,9 +41,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
  *
  * <p>It was written by {@code bin/millrace} of release 45acb7fa: {@code secure}, three {@code start}s, two of them with
  * {@code --join}, then Kafka's Java clients and the REST API, and {@code stop}. The shipped plugins were uninstalled
- * for their size. Left out are the certificates, the kept copies of those plugins, and each node's {@code framework},
+ * for their size. It omits the certificates, the stored copies of those plugins, and each node's {@code framework},
  * {@code logs} and {@code run}. The only edit is the path in {@code broker/log-dirs}. Never regenerate the archive: a
- * later format gets one of its own.
+ * later format gets its own archive.
  *
  * <p>The nodes were stopped at the same time. Node 1 left no marker of a clean shutdown, so it recovers its logs.
  */
@@ -166,7 +166,7 @@ final class SecondFormat {
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
 
-    /** Waits for archived records too: a new leader shows them only once its followers have confirmed them. */
+    /** Waits for archived records too: a new leader exposes them only when its high watermark has advanced. */
     private List<String> awaitValues(KafkaConsumer<String, String> consumer, String topic, int partition, int count)
             throws Exception {
         cluster.await(count + " records in " + topic, () -> values(consumer, topic, partition).size() >= count);
@@ -177,7 +177,7 @@ final class SecondFormat {
         return records(consumer, topic, partition).stream().map(ConsumerRecord::value).toList();
     }
 
-    /** All that is committed now. */
+    /** Returns all records that are committed now. */
     private static List<ConsumerRecord<String, String>> records(KafkaConsumer<String, String> consumer, String topic,
             int partition) {
         TopicPartition source = new TopicPartition(topic, partition);

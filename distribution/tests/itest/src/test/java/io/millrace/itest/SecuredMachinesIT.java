@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A closed cluster on several machines, made by what docs/security.md has people type on each of them. */
+/** Creates a secured cluster on several machines by running the commands of docs/security.md on each of them. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag(Suite.COMPAT)
 class SecuredMachinesIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
-    /** Settings are in the working folder, as in an unpacked archive, and a folder beside it is the other machine. */
+    /** Settings are in the working directory, as in an unpacked archive. A sibling directory is the other machine. */
     private static final String TYPED = """
             set -e
             scp() { cp -r "$2" "../b/${3#b.example.org:}"; }
@@ -53,10 +53,10 @@ class SecuredMachinesIT {
     void aSecondMachineJoinsWithTheFolderThatWasMadeForIt() throws Exception {
         List<String> blocks = PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "security.md"))).stream().map(PageBlock::text).toList();
         String[] joining = blocks.stream().filter(block -> block.startsWith("millrace secure --node a")).findFirst().orElseThrow().split("\n\n");
-        assertThat(joining).as("what is typed on a, and then on b").hasSize(2);
+        assertThat(joining).as("the commands for a, then those for b").hasSize(2);
         String renewing = blocks.stream().filter(block -> block.startsWith("millrace secure --node b")).findFirst().orElseThrow();
         Files.createDirectories(folder.resolve("b"));
-        try (HostNetwork network = HostNetwork.create(2, "a closed cluster on several machines")) {
+        try (HostNetwork network = HostNetwork.create(2, "a secured cluster on several machines")) {
             Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n%s a.example.org\n%s b.example.org\n".formatted(network.host(0).address(), network.host(1).address()));
             try {
                 type(network.host(0), "a", joining[0]);
@@ -69,7 +69,7 @@ class SecuredMachinesIT {
                 String before = Files.readString(certificate);
                 type(network.host(0), "a", renewing);
                 assertThat(Files.readString(certificate)).isNotEqualTo(before);
-                assertThat(type(network.host(1), "b", "millrace status")).as("the node runs on").contains("b.example.org:9092");
+                assertThat(type(network.host(1), "b", "millrace status")).as("the node keeps running").contains("b.example.org:9092");
             } finally {
                 for (String machine : List.of("b", "a")) {
                     Millrace.command(LIMIT, "stop", "--data", folder.resolve(machine).resolve("data").toString());

@@ -26,10 +26,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.clients.admin.Admin;
 
-/** A node as {@code millrace start --secure} makes it, and an HTTPS client that logs in as any of its users. */
+/** A node started with {@code millrace start --secure}, and an HTTPS client that authenticates as any of its users. */
 final class SecuredNode implements AutoCloseable {
 
-    /** In place of a user: no login. */
+    /** The user name for requests without credentials. */
     static final String ANONYMOUS = "anonymous";
     static final String ADMIN = "admin";
 
@@ -45,7 +45,7 @@ final class SecuredNode implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** @param directory has {@code etc} and {@code data}, or gets them */
+    /** @param directory the parent of {@code etc} and {@code data}, which are created if necessary */
     static SecuredNode start(Path directory, Map<String, String> environment, String... options) throws Exception {
         SecuredNode node = new SecuredNode(directory);
         try {
@@ -74,7 +74,7 @@ final class SecuredNode implements AutoCloseable {
         }
     }
 
-    /** @param address a loopback address from which the following requests come */
+    /** @param address the loopback address from which later requests are sent */
     void connectFrom(String address) throws IOException, GeneralSecurityException {
         if (http != null) {
             http.shutdownNow();
@@ -109,12 +109,12 @@ final class SecuredNode implements AutoCloseable {
                 : "password-of-" + user;
     }
 
-    /** @param grants further fields of the request, each after a comma */
+    /** @param grants additional JSON fields of the request, each preceded by a comma */
     void addUser(String user, String grants) throws IOException, InterruptedException {
         succeed("PUT", "/users/" + user, "{\"password\": \"" + password(user) + "\"" + grants + "}");
     }
 
-    /** @return the body of an administrator's request that must succeed */
+    /** Sends a request that must succeed as the administrator, and returns the response body. */
     String succeed(String method, String target, String body) throws IOException, InterruptedException {
         HttpResponse<String> response = send(ADMIN, method, target, body);
         assertThat(response.statusCode()).as("%s %s: %s", method, target, response.body()).isBetween(200, 204);
@@ -138,7 +138,7 @@ final class SecuredNode implements AutoCloseable {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("gave up waiting for " + what + ":\n" + Files.readString(file("data/logs/millrace.log")));
+                throw new AssertionError("timed out waiting for " + what + ":\n" + Files.readString(file("data/logs/millrace.log")));
             }
             Pause.aMoment();
         }

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Who gets what from the REST interface of a secured node, and that nobody gets a secret. The broker's
- * {@code RequestAccessTableTest} does the first for Kafka requests.
+ * Checks the authorization of every REST route of a secured node, and that no secret leaks. The broker's
+ * {@code RequestAccessTableTest} checks the authorization of Kafka requests.
  */
 @Timeout(300)
 class SecuredNodeIT {
@@ -40,7 +40,7 @@ class SecuredNodeIT {
     void everyRouteHasARowInTheTable() throws Exception {
         List<String> rows = AccessRow.all().stream().map(AccessRow::route).toList();
         assertThat(Files.readAllLines(Path.of("../structure/src/test/resources/released-routes.txt")))
-                .as("routes; say in route-access.txt who may use a new one").hasSizeGreaterThan(100).isSubsetOf(rows);
+                .as("routes; add the access level of a new route to route-access.txt").hasSizeGreaterThan(100).isSubsetOf(rows);
     }
 
     @Test
@@ -66,7 +66,7 @@ class SecuredNodeIT {
             checkThatARefusedProducerIsClosed(node);
             SoftAssertions softly = new SoftAssertions();
             softly.assertThat(table.violations(responses)).as("responses that the table does not allow").isEmpty();
-            softly.assertThat(canaries.found(node, responses)).as("secrets that were shown").isEmpty();
+            softly.assertThat(canaries.found(node, responses)).as("leaked secrets").isEmpty();
             softly.assertAll();
         }
     }
@@ -95,7 +95,7 @@ class SecuredNodeIT {
         assertThat(node.send("roaming", "GET", targets.getFirst(), "").statusCode()).as("the next user of that name").isEqualTo(403);
     }
 
-    /** It would go on asking for a producer id, thousands of times a minute. */
+    /** An unauthorized producer that stayed open would keep requesting a producer id, thousands of times a minute. */
     private static void checkThatARefusedProducerIsClosed(SecuredNode node) throws Exception {
         node.succeed("PUT", "/admin/loggers/org.apache.kafka.clients.producer.KafkaProducer", "{\"level\": \"INFO\"}");
         assertThat(node.send(AccessTable.READER, "POST", "/topics/orders", "{\"records\": [{\"value\": 1}]}").statusCode())

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node as {@code millrace secure} makes it, and a cluster of such nodes. */
+/** Tests a node that was secured with {@code millrace secure}, and a cluster of such nodes. */
 @Timeout(240)
 @Order(4)
 class SecurityIT {
@@ -72,7 +72,7 @@ class SecurityIT {
             String password = run(0, "user", "add", "reader", "--read", "lines", "--data", data.toString()).replaceAll("(?s).* password (\\S+).*", "$1");
             assertThat(read(password)).containsExactly("one", "two");
             Map<String, Object> plain = client("reader", password);
-            // Else it is refused before it names the topic, as it may write to none.
+            // An idempotent producer would be rejected before it names the topic, because the user may write to none.
             plain.put("enable.idempotence", "false");
             try (KafkaProducer<String, String> producer = new KafkaProducer<>(plain, new StringSerializer(), new StringSerializer())) {
                 assertThatThrownBy(() -> producer.send(new ProducerRecord<>("lines", "three")).get()).hasRootCauseInstanceOf(TopicAuthorizationException.class);
@@ -81,7 +81,7 @@ class SecurityIT {
                 assertThatThrownBy(() -> stranger.listTopics().names().get()).hasRootCauseInstanceOf(SaslAuthenticationException.class);
             }
             assertThat(run(0, "connector", "list", "--data", data.toString())).contains("lines", "RUNNING");
-            assertThat(run(0, "topic", "list", "--data", data.toString())).as("by the login that is in the node's own folder of settings").contains("lines");
+            assertThat(run(0, "topic", "list", "--data", data.toString())).as("with the credentials in the node's configuration directory").contains("lines");
             if (Browser.program().isPresent()) {
                 browse(Browser.program().get(), password);
             }
@@ -96,7 +96,7 @@ class SecurityIT {
         }
     }
 
-    /** Two more nodes, and the first one dies: users, rights, records and the connector are there. */
+    /** Adds two nodes and kills the first. Users, ACLs, records and the connector must survive. */
     private void goesOnWithOthers(String first, Path input, String reader) throws Exception {
         int second = Millrace.freePort();
         int third = Millrace.freePort();
@@ -124,7 +124,7 @@ class SecurityIT {
         }
     }
 
-    /** Until each of the three nodes has all that there is. */
+    /** Waits until all three nodes are in the ISR of every partition. */
     private void awaitReplicas(String bootstrap) throws Exception {
         Properties administrator = new Properties();
         try (Reader file = Files.newBufferedReader(etc.resolve("tls/admin.properties"))) {
@@ -140,11 +140,11 @@ class SecurityIT {
                 inSync = admin.describeTopics(topics).allTopicNames().get().values().stream().flatMap(topic -> topic.partitions().stream())
                         .map(partition -> partition.isr().size()).distinct().toList();
             } while (!inSync.equals(List.of(3)) && System.nanoTime() < end);
-            assertThat(inSync).as("replicas in sync").containsExactly(3);
+            assertThat(inSync).as("ISR sizes").containsExactly(3);
         }
     }
 
-    /** Somebody who may read one topic sees that one. */
+    /** A user who may read one topic sees only that topic. */
     private void browse(Path chromium, String password) throws Exception {
         try (Browser browser = Browser.open(chromium, folder, "https://localhost:" + http + "/#/topics")) {
             browser.type("Name", "reader");
@@ -168,7 +168,7 @@ class SecurityIT {
     private List<String> read(String password, String bootstrap, int count) {
         Map<String, Object> settings = client("reader", password);
         settings.put("bootstrap.servers", bootstrap);
-        // It has no right to make the topic, which the connector does.
+        // The user may not create the topic; the connector creates it.
         settings.putAll(Map.of("group.id", "readers-" + count, "auto.offset.reset", "earliest", "allow.auto.create.topics", "false"));
         List<String> lines = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {

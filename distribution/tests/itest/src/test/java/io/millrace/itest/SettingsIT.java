@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the settings of the kernel and the Connect runtime do on a real node. Times are checked as lower bounds only. */
+/** Checks the effect of kernel and Connect runtime settings on a real node. Times are checked as lower bounds only. */
 @Tag(Suite.COMPAT)
 @Timeout(300)
 class SettingsIT {
@@ -252,7 +252,7 @@ class SettingsIT {
                 .formatted(name, mode, directory.resolve(name + ".calls")));
     }
 
-    /** When the connector's task was called so, in milliseconds since 1970. */
+    /** Returns the times, in epoch milliseconds, at which the connector's task recorded this call. */
     private List<Long> calls(String connector, String call) {
         Path file = directory.resolve(connector + ".calls");
         try {

@@ -38,8 +38,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes have connectors and jobs together. Under load, all partitions get other leaders, and the node that runs the connectors, and a part of the
- * jobs, is killed: all goes on, exactly. More often: {@code -Dmillrace.duties.kills=N}.
+ * Three nodes run connectors and jobs. Under load, every partition gets a new leader, and the node that runs the
+ * connectors and part of the jobs is killed. Processing must continue exactly once. {@code -Dmillrace.duties.kills=N}
+ * sets the number of kills.
  */
 @Timeout(480)
 @Tag(Suite.FAULTS)
@@ -48,7 +49,7 @@ class SharedDutiesIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int NODES = 3;
     private static final int KILLS = Integer.getInteger("millrace.duties.kills", 1);
-    /** Programs over several partitions: one on the platform's own engine, one on Kafka Streams itself. */
+    /** Programs with several partitions: one on the platform's own engine, one on Kafka Streams itself. */
     private static final String SPREAD = "count";
     private static final String HOSTED = "tumbling";
     private static final String DIGITS = """
@@ -147,7 +148,7 @@ class SharedDutiesIT {
                 .formatted(program, Measured.PROGRAM, program, engine);
     }
 
-    /** Until each node does its part of the jobs, whichever is asked. */
+    /** Waits until every node reports that the jobs' tasks are spread evenly. */
     private void awaitSpread() {
         for (String job : List.of(SPREAD, HOSTED)) {
             awaitAtAll("all nodes to have tasks of " + job, () -> {
@@ -166,9 +167,9 @@ class SharedDutiesIT {
     private void assertExact(SpreadEvents events) throws Exception {
         for (String job : List.of(SPREAD, HOSTED)) {
             awaitAtAll("all events to be counted by " + job, () -> events.counted(job).equals(events.sent()));
-            System.out.printf("longest silence of each partition's results, job %s: %s ms%n", job, events.silences(job));
+            System.out.printf("longest gap in each partition's results, job %s: %s ms%n", job, events.silences(job));
         }
-        // Whichever node has the key.
+        // Every node answers, whichever one owns the key.
         for (Millrace node : nodes) {
             for (Map.Entry<String, Long> sent : events.sent().entrySet()) {
                 assertThat(node.get("/jobs/" + SPREAD + "/stores/counts?key=" + sent.getKey()).path("value").asLong()).isEqualTo(sent.getValue());
@@ -176,7 +177,7 @@ class SharedDutiesIT {
         }
     }
 
-    /** Until every partition is on all nodes, so that the next one may die. */
+    /** Waits until all nodes are in the ISR of every partition, so that another node may be killed. */
     private void awaitReplicas(Admin admin) {
         awaitAtAll("all partitions to be on all nodes", () -> {
             Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
@@ -185,7 +186,7 @@ class SharedDutiesIT {
         });
     }
 
-    /** Each partition gets another leader, in the midst of the transactions that write to it; those of the coordinators, too. */
+    /** Moves the leader of every partition, including the coordinators' partitions, while transactions are open. */
     private static void moveLeaders(Admin admin) throws Exception {
         Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
         Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
@@ -198,7 +199,7 @@ class SharedDutiesIT {
         admin.electLeaders(ElectionType.PREFERRED, moves.keySet()).partitions().get();
     }
 
-    /** @param count how many lines are to be there, and to be counted by both jobs */
+    /** @param count the number of lines that must have been written and counted by both jobs */
     private void awaitBeyond(long count, TopicTail lines, TopicTail digits, TopicTail words) {
         awaitAtAll("more than " + count + " lines", () -> !lines.last().isEmpty() && number(lines.last()) >= count);
         awaitAtAll("more than " + count + " lines to be counted by the platform's own engine", () -> {
@@ -213,7 +214,7 @@ class SharedDutiesIT {
         return Long.parseLong(line.substring(line.indexOf(':') + 1));
     }
 
-    /** Whether the counts of all digits up to here make more than some number. */
+    /** Tests whether the latest counts of all digits add up to more than a threshold. */
     private static final class Sum implements Predicate<String> {
 
         private final Map<String, Long> counts = new HashMap<>();
@@ -253,12 +254,12 @@ class SharedDutiesIT {
         }, "word-counts", counts -> counts.stream().mapToLong(Long::parseLong).max().orElse(0) - 1);
         totals.forEach((topic, total) -> awaitAtAll("all " + lines.size() + " lines to be counted in " + topic,
                 () -> total.applyAsLong(TopicTail.committed(bootstrap, topic)) >= lines.size()));
-        // A count that comes twice, or falls back, was not counted once.
+        // A repeated or decreasing count means that a record was not counted exactly once.
         Map<Character, List<Long>> digits = TopicTail.committed(bootstrap, "digits").stream().collect(Collectors.groupingBy(digit -> digit.charAt(0),
                 Collectors.mapping(digit -> Long.parseLong(digit.substring(2)), Collectors.toList())));
         digits.forEach((digit, counts) -> assertThat(counts).as("lines that end in %s", digit).isSorted().doesNotHaveDuplicates()
                 .endsWith((lines.size() - digit + '9') / 10L));
-        // Every line has the word 0, the first one twice, and a word of its own.
+        // Every line has the word 0 and a unique word. In the first line, that word is also 0.
         List<Long> words = TopicTail.committed(bootstrap, "word-counts").stream().map(Long::parseLong).toList();
         assertThat(words.stream().filter(count -> count > 1).toList()).isSorted().doesNotHaveDuplicates().endsWith(lines.size() + 1L);
         assertThat(words.stream().filter(count -> count == 1).count()).isBetween(lines.size() - 1L, (long) lines.size());
@@ -269,7 +270,7 @@ class SharedDutiesIT {
         });
     }
 
-    /** The only node that does it. */
+    /** Waits until exactly one node matches, and returns it. */
     private Millrace theOne(String what, Predicate<JsonNode> does) {
         List<Millrace> doing = new ArrayList<>();
         awaitAtAll("one node to run " + what, () -> {
@@ -284,7 +285,7 @@ class SharedDutiesIT {
         return doing.getFirst();
     }
 
-    /** A runtime that is open has nothing to say of itself. */
+    /** A node that runs the Connect runtime reports no health entry for it. */
     private static boolean runsConnectors(JsonNode health) {
         return health.findValuesAsText("kind").stream().noneMatch("connect"::equals);
     }
@@ -293,7 +294,7 @@ class SharedDutiesIT {
         boolean isMet() throws Exception;
     }
 
-    /** Whichever nodes live. */
+    /** Waits for the condition, and tolerates nodes that are down. */
     private void awaitAtAll(String what, Condition condition) {
         long end = System.nanoTime() + LIMIT.toNanos();
         Exception last = null;

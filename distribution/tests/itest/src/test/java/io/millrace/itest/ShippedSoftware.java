@@ -18,8 +18,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.tukaani.xz.XZInputStream;
 
 /**
- * The third-party software that a walk through a distribution and its nested archives finds. Code that is linked
- * statically into a native library, or relocated to a package without "shaded" in its name, is not visible to it.
+ * The third-party software found by walking a distribution and its nested archives. The walk misses code that is linked
+ * statically into a native library, or relocated to a package without "shaded" in its name.
  */
 final class ShippedSoftware {
 
@@ -48,14 +48,14 @@ final class ShippedSoftware {
     }
 
     /**
-     * The first location of each component, by its name: a jar without its version ({@code gson.jar}), a native library
-     * ({@code liblz4-java.so}), or the directory of an unpacked or shaded package ({@code net/jpountz/lz4/}).
+     * Maps each component's name to its first location. A name is a jar without its version ({@code gson.jar}), a
+     * native library ({@code liblz4-java.so}), or an unpacked or shaded package ({@code net/jpountz/lz4/}).
      */
     Map<String, String> components() {
         return components;
     }
 
-    /** The content of the licence and notice files inside jars, by their location. */
+    /** Maps the location of each licence or notice file inside a jar to its content. */
     Map<String, String> carriedTexts() {
         return carriedTexts;
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tasks of sinks take their places in their groups again after a kill, which brings no rebalance by itself. */
+/** After a kill, sink tasks rejoin their groups as the same members, which does not trigger a rebalance by itself. */
 @Tag(Suite.FAULTS)
 class SinkRestartIT {
 
@@ -48,7 +48,7 @@ class SinkRestartIT {
         }
     }
 
-    /** One that does not look for new partitions while the test runs. */
+    /** Creates a sink that does not refresh its metadata during the test. */
     private void sink(Millrace millrace, String name, String topics) throws Exception {
         millrace.send("POST", "/connectors", """
                 {"name": "%s", "config": {"connector.class": "FileStreamSink", "file": "%s", %s, "consumer.override.metadata.max.age.ms": "600000",

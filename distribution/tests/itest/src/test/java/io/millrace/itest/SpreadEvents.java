@@ -19,7 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Events in all partitions of a topic, sent until it is closed, for the jobs of {@link Measured} that count them by key. */
+/** Produces events to all partitions of a topic until closed, for the {@link Measured} jobs that count them by key. */
 final class SpreadEvents implements AutoCloseable {
 
     static final int PARTITIONS = 6;
@@ -35,7 +35,7 @@ final class SpreadEvents implements AutoCloseable {
         thread.start();
     }
 
-    /** Of the events and of each program's results, which have the time at which they were written. */
+    /** Returns the event topic and a result topic for each program. Results carry their log append time. */
     static List<NewTopic> topics(String... programs) {
         List<NewTopic> topics = new ArrayList<>(List.of(new NewTopic(Measured.EVENTS, PARTITIONS, (short) -1)));
         for (String program : programs) {
@@ -56,7 +56,7 @@ final class SpreadEvents implements AutoCloseable {
         }
     }
 
-    /** On return all events are there. */
+    /** Returns when all events have been written. */
     @Override
     public void close() throws InterruptedException {
         closed = true;
@@ -67,7 +67,7 @@ final class SpreadEvents implements AutoCloseable {
         return sent;
     }
 
-    /** What the job has counted for each key, windows summed up. A count that comes twice, or falls back, was not counted once. */
+    /** Returns the job's count for each key, summed over windows. Fails if a count repeats or decreases. */
     Map<String, Long> counted(String program) {
         Map<String, Long> last = new TreeMap<>();
         for (ConsumerRecord<String, String> result : results(program)) {
@@ -77,7 +77,7 @@ final class SpreadEvents implements AutoCloseable {
         return last.entrySet().stream().collect(Collectors.groupingBy(count -> count.getKey().split("@")[0], TreeMap::new, Collectors.summingLong(Map.Entry::getValue)));
     }
 
-    /** The longest time without a result, in ms, for each partition. */
+    /** Returns the longest gap between two results for each partition, in milliseconds. */
     List<Long> silences(String program) {
         Map<Integer, Long> last = new TreeMap<>();
         Map<Integer, Long> longest = new TreeMap<>();

@@ -7,7 +7,10 @@ import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.streams.KafkaStreams;
 
-/** What people write around a topology to run it with Kafka Streams in a process of its own. Takes the application's id, its servers, folder and program. */
+/**
+ * Runs a topology as a plain Kafka Streams application in its own process. The arguments are the application id, the
+ * bootstrap servers, the state directory and the program.
+ */
 final class StreamsApplication {
 
     private StreamsApplication() {}

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a job costs on three nodes, in processor time of all of them for each record: with batches that its node sends to the partitions' leaders, and with Kafka's
- * producer instead, which it takes where clients have quotas. In turn, over records that are there.
+ * Measures a job's CPU time per record, summed over three nodes, on existing records. Alternates between the in-process
+ * writer, which sends batches to the partition leaders, and Kafka's producer, which jobs use when client quotas exist.
  */
 @Tag(Suite.TIMING)
 class StreamsOfClusterThroughputIT {
@@ -59,7 +59,7 @@ class StreamsOfClusterThroughputIT {
         } finally {
             nodes.forEach(Millrace::close);
         }
-        System.out.println("least of " + StreamsThroughputIT.ROUNDS + " rounds, in us: " + least);
+        System.out.println("minimum of " + StreamsThroughputIT.ROUNDS + " rounds, in us: " + least);
         StreamsThroughputIT.PROGRAMS.forEach(program -> assertThat(least.get(program + " in the process")).as(program).isLessThan(least.get(program + " with Kafka's producer")));
     }
 
@@ -73,7 +73,7 @@ class StreamsOfClusterThroughputIT {
         }
     }
 
-    /** @param bytes a second for a client that there is not; null for no quotas at all */
+    /** @param bytes the quota in bytes per second for an unused client id; null removes it */
     private static void limit(Millrace node, Double bytes) throws Exception {
         try (Admin admin = Admin.create(ClientSettings.of(node.bootstrap()))) {
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(SOMEBODY, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytes))))).all().get();

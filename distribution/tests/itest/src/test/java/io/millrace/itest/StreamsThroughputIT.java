@@ -30,8 +30,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same programs as jobs of the platform and as applications of Kafka Streams on Kafka, in turn, over records that are there. Prints the processor time of
- * all processes per record, from when a fifth of the records is committed until all are: by then classes are loaded and most is compiled.
+ * Runs the same programs on existing records, alternately as Millrace jobs and as Kafka Streams applications on Kafka.
+ * Prints the CPU time of all processes per record. The first fifth of the records is warm-up for class loading and JIT
+ * compilation, and is not measured.
  */
 @Tag(Suite.TIMING)
 class StreamsThroughputIT {
@@ -48,10 +49,10 @@ class StreamsThroughputIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private static Path folder;
 
-    /** @param microseconds of processor time per record */
+    /** @param microseconds CPU time per record */
     record Cost(double microseconds, double perSecond) {}
 
-    /** Of one round. */
+    /** The costs of one round. */
     private record Pair(Cost own, Cost peer) {
 
         double ratio() {
@@ -90,7 +91,7 @@ class StreamsThroughputIT {
         System.out.printf(Locale.ROOT, "medians of %d rounds with %d records, which took %d min:%n", ROUNDS, RECORDS, Duration.ofNanos(System.nanoTime() - begun).toMinutes());
         costs.forEach((program, rounds) -> System.out.printf(Locale.ROOT, "%s: %.1f us; Kafka Streams %.1f us; ratio %.2f%n", program,
                 median(rounds, pair -> pair.own().microseconds()), median(rounds, pair -> pair.peer().microseconds()), median(rounds, Pair::ratio)));
-        costs.forEach((program, rounds) -> assertThat(median(rounds, Pair::ratio)).as("processor time of %s beside Kafka Streams", program).isLessThan(1));
+        costs.forEach((program, rounds) -> assertThat(median(rounds, Pair::ratio)).as("CPU time of %s relative to Kafka Streams", program).isLessThan(1));
     }
 
     private static Cost own(Millrace millrace, String name, String program) throws Exception {
@@ -127,7 +128,7 @@ class StreamsThroughputIT {
         return Arrays.stream(processes).mapToLong(process -> process.info().totalCpuDuration().orElseThrow().toNanos()).sum();
     }
 
-    /** @return how many records of the input are committed, once they are so many */
+    /** Waits until at least the given number of input records is committed, and returns the actual number. */
     private static long await(Admin admin, String group, long wanted) throws ExecutionException, InterruptedException {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (true) {
@@ -142,7 +143,7 @@ class StreamsThroughputIT {
         }
     }
 
-    /** The same records each time. */
+    /** Creates the topics and writes the same records on every run. */
     static void fill(String bootstrap, int replicas) throws Exception {
         try (Admin admin = Admin.create(ClientSettings.of(bootstrap))) {
             Stream<String> results = PROGRAMS.stream().map(program -> Measured.RESULTS + program);
@@ -150,7 +151,7 @@ class StreamsThroughputIT {
                     .configs(Map.of("retention.ms", "-1"))).toList()).all().get();
         }
         AtomicReference<Exception> failure = new AtomicReference<>();
-        // One request after the other: Kafka takes the second one of a new producer where a partition was not ready for the first.
+        // One request in flight: Kafka accepts a new producer's second batch if the partition was not ready for the first.
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(ClientSettings.of(bootstrap, Map.of("batch.size", "65536", "linger.ms", "5",
                 "max.in.flight.requests.per.connection", "1")), new StringSerializer(), new StringSerializer())) {
             long begin = System.currentTimeMillis() - RECORDS / PER_MILLISECOND;

@@ -33,8 +33,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The JDBC source reads a table that others write to in transactions of all lengths, while the node is killed again and again. In the end each row that was
- * committed was read once. {@code -Dmillrace.table.rows=} sets how many rows there are from the first, {@code -Dmillrace.table.kills=} how often the node is killed.
+ * The JDBC source reads a table under concurrent transactions of varying length, while the node is killed repeatedly.
+ * Each committed row must be read exactly once. {@code -Dmillrace.table.rows=} sets the initial number of rows, and
+ * {@code -Dmillrace.table.kills=} the number of kills.
  */
 @Tag(Suite.FAULTS)
 class TableSourceIT {
@@ -86,14 +87,14 @@ class TableSourceIT {
                 for (Thread writer : writers) {
                     writer.join();
                 }
-                // Whatever comes twice comes before the last row.
+                // Any duplicate arrives before this last row.
                 int last = number(database, "INSERT INTO orders (what) VALUES ('the last') RETURNING id");
                 while (!read.get(last)) {
                     readUntil(consumer, read.cardinality() + 1);
                 }
             }
             assertThat(failures).isEmpty();
-            assertThat(twice).as("rows that came twice").isEmpty();
+            assertThat(twice).as("duplicate rows").isEmpty();
             assertThat(read).as("rows that were read").isEqualTo(committed(database));
         } finally {
             enough = true;

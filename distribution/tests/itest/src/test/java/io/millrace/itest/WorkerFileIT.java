@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that are started with the files of protected Kafka Connect workers, on Apache Kafka. */
+/** Starts nodes on Apache Kafka with the properties files of secured Kafka Connect workers. */
 @Tag(Suite.COMPAT)
 class WorkerFileIT {
 
@@ -156,7 +156,7 @@ class WorkerFileIT {
             assertThat(get(anonymous, admin + "/admin/loggers", ANN).statusCode()).isEqualTo(200);
             assertThat(get(anonymous, admin + "/connectors", ANN).statusCode()).isEqualTo(404);
 
-            // Each node accepts only its own operator secret, so one of these is forwarded on the node's token.
+            // Each node accepts only its own operator secret, so one of these is forwarded with the node's token.
             for (Map.Entry<String, String> node : Map.of("first", first, "second", second).entrySet()) {
                 String secret = Files.readString(directory.resolve(node.getKey()).resolve("run/rest.secret"));
                 assertThat(send(certified, node.getValue() + "/connectors", "Authorization", "Bearer " + secret).body())
@@ -195,7 +195,7 @@ class WorkerFileIT {
             try (Millrace node = Millrace.fork(data, start)) {
                 node.await("the loss is logged", LIMIT, () -> node.output().contains("lost-configs has been deleted"));
                 assertThat(get(http, node.url() + "/connectors", null).body()).contains(known.toString());
-                // A client of the former node may have had the cluster create it again, without compaction.
+                // A client of the previous node may have auto-created the topic again, without compaction.
                 admin.deleteTopics(List.of("lost-configs")).all().toCompletionStage().exceptionally(_ -> null)
                         .toCompletableFuture().get();
                 Files.delete(known);

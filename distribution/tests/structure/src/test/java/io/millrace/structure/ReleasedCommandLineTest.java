@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** What scripts can depend on: commands, aliases, options, positional parameters and environment variables. */
+/** Guards the interface that scripts depend on: commands, aliases, options, parameters and environment variables. */
 class ReleasedCommandLineTest {
 
     private static final Path SCRIPT = Path.of("../../assembly/src/main/millrace/bin/millrace");
@@ -41,7 +41,7 @@ class ReleasedCommandLineTest {
         ReleasedList.of("command-line").assertMatches(lines);
     }
 
-    /** An alias is listed like a command of its own, with all that can follow it. */
+    /** Lists an alias as a separate command, with all its options and subcommands. */
     private void addCommand(String command, CommandSpec spec) {
         lines.add(command);
         for (OptionSpec option : spec.options()) {

@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A sorted text file with one line for each thing of some kind that users can depend on. Lines are only ever added.
+ * A sorted text file with one line for each released item of one kind, such as routes. Lines are never removed.
  *
  * @param appending whether {@link #assertMatches} adds unlisted lines to the file instead of failing
  */
@@ -19,7 +19,7 @@ record ReleasedList(Path file, boolean appending) {
 
     private static final String APPEND = "released.append";
 
-    /** The list {@code src/test/resources/released-KIND.txt}; appending with {@code -Dreleased.append}. */
+    /** Returns the list {@code src/test/resources/released-KIND.txt}. {@code -Dreleased.append} enables appending. */
     static ReleasedList of(String kind) {
         return new ReleasedList(Path.of("src/test/resources/released-" + kind + ".txt"), Boolean.getBoolean(APPEND));
     }
@@ -35,7 +35,7 @@ record ReleasedList(Path file, boolean appending) {
     /** Fails if a listed line is not among the current ones, or a current line is not listed. */
     void assertMatches(Collection<String> current) throws IOException {
         SortedSet<String> listed = lines();
-        assertThat(difference(listed, current)).as("released, according to %s, but gone or changed; restore them, "
+        assertThat(difference(listed, current)).as("released, according to %s, but removed or changed; restore them, "
                 + "because users depend on them", file.getFileName()).isEmpty();
         if (appending && listed.addAll(current)) {
             Files.writeString(file, String.join("\n", listed) + "\n");

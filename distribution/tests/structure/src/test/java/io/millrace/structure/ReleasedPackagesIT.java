@@ -11,7 +11,7 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The packages that users compile against: what the shipped bundles export, third-party ones too, and the test kit. */
+/** The packages that users compile against: all exports of the shipped bundles, and the test kit. */
 class ReleasedPackagesIT {
 
     @Test
@@ -45,7 +45,7 @@ class ReleasedPackagesIT {
     private static List<String> exportedPackages(Path bundle) throws IOException {
         try (JarFile jar = new JarFile(bundle.toFile())) {
             String header = jar.getManifest().getMainAttributes().getValue("Export-Package");
-            // Quoted values contain commas; what has an equals sign is an attribute or a directive.
+            // Quoted values contain commas; a part with an equals sign is an attribute or a directive.
             return header == null ? List.of() : Stream.of(header.replaceAll("\"[^\"]*\"", "").split("[,;]"))
                     .filter(part -> !part.contains("=")).map(String::strip).toList();
         }

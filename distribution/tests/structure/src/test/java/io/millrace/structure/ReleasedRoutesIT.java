@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The REST routes, as a running node serves them. Every method is tried on every listed path and on every path that a
  * class of the product has as a constant. Resources that compare path segments one by one have no such constants; their
- * paths are in the table of rights, which {@link RoutesTest} checks.
+ * paths are in the permission table, which {@link RoutesTest} checks.
  */
 class ReleasedRoutesIT {
 

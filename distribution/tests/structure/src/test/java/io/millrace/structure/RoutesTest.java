@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every route of the REST interface has its right in {@link RoutePermissions}; one that has none would be for administrators alone. */
+/** Every REST route has a permission in {@link RouteRights}. A route without one would be restricted to administrators. */
 class RoutesTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
@@ -38,7 +38,7 @@ class RoutesTest {
         assertThat(served).hasSizeGreaterThan(30).isSubsetOf(known);
     }
 
-    /** These tell their paths by what they compare a request's with. */
+    /** These resources declare no routes, so the test finds the path segments that they compare a request against. */
     @ParameterizedTest
     @CsvSource({
         "platform-core/kernel/src/main/java/io/millrace/kernel/status/PluginsResource.java, /plugins",
@@ -56,7 +56,7 @@ class RoutesTest {
         Set<String> resources = Bundle.ALL.stream()
                 .filter(type -> !type.isInterface() && type.getAllRawInterfaces().stream().anyMatch(one -> one.getName().equals("io.millrace.api.http.HttpResource")))
                 .map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
-        assertThat(resources).as("who serves REST; give the routes of a new one their rights, and name it here")
+        assertThat(resources).as("REST resources; add permissions for the routes of a new one, and list it here")
                 .containsExactly("CallersResource", "ConnectRest", "Doorkeeper", "JobsOfAllNodes", "LazyResource", "MetricsResource", "PageData", "PageFiles", "PluginsResource", "RestProxy",
                         "SessionResource", "StatusResource", "UsersResource", "WaitingResource");
     }

@@ -64,7 +64,7 @@ final class RunningNode implements AutoCloseable {
         return http.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
-    /** The body of a request that must succeed. */
+    /** Sends a request that must succeed, and returns the response body. */
     JsonNode json(String method, String path, String body) throws IOException, InterruptedException {
         HttpResponse<String> response = send(method, path, body);
         if (response.statusCode() != 200) {
@@ -77,7 +77,7 @@ final class RunningNode implements AutoCloseable {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!condition.call()) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
-                throw new AssertionError("gave up waiting for " + what + ":\n" + Files.readString(output));
+                throw new AssertionError("timed out waiting for " + what + ":\n" + Files.readString(output));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }

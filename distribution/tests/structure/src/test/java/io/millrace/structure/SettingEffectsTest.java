@@ -24,7 +24,7 @@ class SettingEffectsTest {
     private static final Path TABLE = Path.of("src/test/resources/setting-effects.txt");
     private static final Pattern DOCUMENTED = Pattern.compile("(?m)^\\| `([^`]+)`");
 
-    /** @param setting with its scope, such as {@code topic retention.ms} */
+    /** @param setting the name with its scope, such as {@code topic retention.ms} */
     private record Row(String setting, String testClass, String method) {}
 
     private static final Map<String, List<Path>> TEST_CLASSES = new HashMap<>();
@@ -69,9 +69,9 @@ class SettingEffectsTest {
                 TestSource.of(Files.readString(file), row.method()).ifPresent(tests::add);
             }
             if (tests.isEmpty()) {
-                problems.add(row + ": there is no such test");
+                problems.add(row + ": the test does not exist");
             } else if (tests.stream().noneMatch(source -> mentions(source, row.setting().split(" ")[1]))) {
-                problems.add(row + ": neither the test nor what it uses of its class mentions the setting");
+                problems.add(row + ": neither the test nor the class members that it uses mention the setting");
             }
         }
         assertThat(problems).isEmpty();
@@ -112,7 +112,7 @@ class SettingEffectsTest {
         assertThat(TestSource.of(source, "absent")).isEmpty();
     }
 
-    /** Inside a string, as a whole name. A name that ends in a star stands for all that begin so. */
+    /** Matches the whole name inside a string. A name that ends in a star matches every name with that prefix. */
     private static boolean mentions(String source, String key) {
         String name = key.endsWith("*") ? Pattern.quote(key.substring(0, key.length() - 1)) + "\\w" : Pattern.quote(key) + "[\"=,]";
         return Pattern.compile("([\" ]|--set=)" + name).matcher(source).find();

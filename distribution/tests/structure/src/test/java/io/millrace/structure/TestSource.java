@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /** Finds the text of one test in the source of its class. Relies on members being indented by four spaces. */
 final class TestSource {
 
-    /** A member begins after the line that ends the one before. */
+    /** A member starts after the last line of the previous one. */
     private static final Pattern BETWEEN_MEMBERS = Pattern.compile("(?<=[;{}]\n)\\s*?(?m:^)(?= {4}[\\w@])");
 
     private static final Pattern COMMENT = Pattern.compile("(?ms)^ *(//.*?|/\\*.*?\\*/)\n");
@@ -20,7 +20,7 @@ final class TestSource {
 
     private TestSource() {}
 
-    /** @return the test with the class's setup and all members that these use, without comments; empty if there is no such test */
+    /** Returns the test, the class's setup and all members that they use, without comments, if the test exists. */
     static Optional<String> of(String source, String method) {
         List<String> members = List.of(BETWEEN_MEMBERS.split(COMMENT.matcher(source).replaceAll("")));
         Set<String> used = new LinkedHashSet<>();

@@ -26,7 +26,7 @@ import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Runs the nested classes, which Surefire does not pick up, in a JUnit session of their own. */
+/** Runs the nested classes, which Surefire does not pick up, in a separate JUnit session. */
 class BuildListenerTest {
 
     private static final String MISSING = "kcat is not installed";

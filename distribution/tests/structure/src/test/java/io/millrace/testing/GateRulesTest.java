@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads the sources of all tests for what would make the gate fail by chance, or leave a test that nothing runs. */
+/** Scans all test sources for code that would make the gate flaky, and for tests that never run. */
 class GateRulesTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
@@ -31,7 +31,7 @@ class GateRulesTest {
     private static final Pattern CLASS_IN_SUITE = Pattern.compile("(?m)^@Tag\\(Suite\\.(FAULTS|COMPAT|TIMING)\\)");
     private static final Pattern TIMING_METHOD = Pattern.compile("(?ms)^    @Tag\\(Suite\\.TIMING\\).*?^    }$");
 
-    /** By path, without this package, whose sources hold the examples. */
+    /** The sources by path. Excludes this package, whose sources contain example violations. */
     private static final Map<String, String> SOURCES = new TreeMap<>();
 
     @BeforeAll

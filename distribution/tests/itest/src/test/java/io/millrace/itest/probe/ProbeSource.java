@@ -16,7 +16,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * Writes records with a key, a value and a header to {@code topic}, and notes each call with its time in the file
+ * Writes records with a key, a value and a header to {@code topic}, and logs each call with its time in the file
  * {@code calls}. With {@code mode=fail} its task fails; with {@code mode=block} it polls until it is interrupted.
  */
 public final class ProbeSource extends SourceConnector {
@@ -50,10 +50,10 @@ public final class ProbeSource extends SourceConnector {
 
     @Override
     public void stop() {
-        // Holds nothing.
+        // Nothing to release.
     }
 
-    /** The task. */
+    /** The connector's only task. */
     public static final class Probe extends SourceTask {
 
         private Map<String, String> config;
@@ -74,7 +74,7 @@ public final class ProbeSource extends SourceConnector {
             note("poll");
             String mode = config.getOrDefault("mode", "");
             if (mode.equals("fail")) {
-                throw new IllegalStateException("the probe fails as it is told to");
+                throw new IllegalStateException("the probe fails because of mode=fail");
             }
             try {
                 Thread.sleep(mode.equals("block") ? Long.MAX_VALUE : 10);
@@ -90,11 +90,11 @@ public final class ProbeSource extends SourceConnector {
 
         @Override
         public void stop() {
-            // Holds nothing.
+            // Nothing to release.
         }
 
         private void note(String call) {
-            // An interrupt would close a channel.
+            // Uses a stream, because an interrupt would close a channel.
             try (OutputStream out = new FileOutputStream(config.get("calls"), true)) {
                 out.write((call + " " + System.currentTimeMillis() + "\n").getBytes(UTF_8));
             } catch (IOException failed) {

@@ -20,7 +20,7 @@ import org.apache.kafka.streams.kstream.StreamJoined;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.kstream.Windowed;
 
-/** Programs of one operator each, to measure what that costs. {@code measured} in the configuration chooses. */
+/** Benchmark programs with one operator each. The setting {@code measured} selects the program. */
 public final class Measured implements Function<Properties, Topology> {
 
     public static final String PROGRAM = "measured";
@@ -31,7 +31,7 @@ public final class Measured implements Function<Properties, Topology> {
     private static final Serde<String> TEXT = Serdes.String();
     private static final Duration WINDOW = Duration.ofSeconds(10);
 
-    /** By name. */
+    /** The programs by name. */
     public static final Map<String, Function<StreamsBuilder, KStream<String, String>>> PROGRAMS = Map.of(
             "map", builder -> events(builder, EVENTS).mapValues(value -> value.substring(1)).filter((_, value) -> !value.isEmpty()),
             "count", builder -> texts(events(builder, EVENTS).groupByKey(Grouped.with(TEXT, TEXT)).count(Materialized.as("counts"))),

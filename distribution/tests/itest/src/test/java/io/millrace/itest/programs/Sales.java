@@ -10,7 +10,7 @@ import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 
-/** Counts products over the sales of all regions, each of which has a topic of its own. */
+/** Counts the sales of each product across all regions. Each region has its own topic. */
 public class Sales implements Supplier<Topology> {
 
     @Override
