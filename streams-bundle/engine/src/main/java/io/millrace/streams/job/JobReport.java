@@ -16,24 +16,24 @@ final class JobReport {
     private JobReport() {}
 
     /** @param reports each node's report by node id; must not be empty */
-    static ObjectNode of(SortedMap<Integer, JsonNode> told) {
-        ObjectNode all = told.values().stream().min(Comparator.comparingInt(JobReport::rank)).orElseThrow().deepCopy();
-        told.values().forEach(one -> one.properties().stream().filter(member -> !all.has(member.getKey())).forEach(member -> all.set(member.getKey(), member.getValue())));
-        SUMS.stream().filter(all::has).forEach(sum -> all.put(sum, told.values().stream().mapToLong(one -> one.path(sum).asLong()).sum()));
-        if (told.size() > 1) {
+    static ObjectNode of(SortedMap<Integer, JsonNode> reports) {
+        ObjectNode all = reports.values().stream().min(Comparator.comparingInt(JobReport::rank)).orElseThrow().deepCopy();
+        reports.values().forEach(one -> one.properties().stream().filter(member -> !all.has(member.getKey())).forEach(member -> all.set(member.getKey(), member.getValue())));
+        SUMS.stream().filter(all::has).forEach(sum -> all.put(sum, reports.values().stream().mapToLong(one -> one.path(sum).asLong()).sum()));
+        if (reports.size() > 1) {
             ArrayNode nodes = all.putArray("nodes");
-            told.forEach((id, one) -> nodes.addObject().put("id", id).put("state", state(one)).put("tasks", one.path("tasks").asInt()));
+            reports.forEach((id, one) -> nodes.addObject().put("id", id).put("state", state(one)).put("tasks", one.path("tasks").asInt()));
         }
         return all;
     }
 
-    private static String state(JsonNode told) {
-        return told.path("state").asText();
+    private static String state(JsonNode report) {
+        return report.path("state").asText();
     }
 
-    private static int rank(JsonNode told) {
+    private static int rank(JsonNode report) {
         for (int rank = 0; rank < JobState.WORST_FIRST.size(); rank++) {
-            if (JobState.WORST_FIRST.get(rank).name().equals(state(told))) {
+            if (JobState.WORST_FIRST.get(rank).name().equals(state(report))) {
                 return rank;
             }
         }

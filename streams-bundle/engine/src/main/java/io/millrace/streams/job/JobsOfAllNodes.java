@@ -85,9 +85,9 @@ final class JobsOfAllNodes implements HttpResource {
     }
 
     /** Prefers a successful response, then a server error, which a retry may resolve, then the local response. */
-    private static HttpAnswer best(HttpAnswer own, Map<Integer, HttpAnswer> told) {
+    private static HttpAnswer best(HttpAnswer own, Map<Integer, HttpAnswer> remoteResponses) {
         List<HttpAnswer> all = new ArrayList<>(List.of(own));
-        all.addAll(told.values());
+        all.addAll(remoteResponses.values());
         return all.stream().filter(answer -> answer.status() < 300).findFirst()
                 .or(() -> all.stream().filter(answer -> answer.status() >= 500).findFirst()).orElse(own);
     }
@@ -99,8 +99,8 @@ final class JobsOfAllNodes implements HttpResource {
         Map<String, SortedMap<Integer, JsonNode>> jobs = new TreeMap<>();
         for (Map.Entry<Integer, HttpAnswer> answer : answers.entrySet()) {
             if (answer.getValue().status() == 200) {
-                JsonNode told = MAPPER.readTree(answer.getValue().body());
-                for (JsonNode job : isList ? told : List.of(told)) {
+                JsonNode body = MAPPER.readTree(answer.getValue().body());
+                for (JsonNode job : isList ? body : List.of(body)) {
                     jobs.computeIfAbsent(job.path("name").asText(), _ -> new TreeMap<>()).put(answer.getKey(), job);
                 }
             }
