@@ -15,7 +15,7 @@ public final class Activator implements BundleActivator {
     @Override
     public void start(BundleContext context) {
         ProgramHost host = new KafkaStreamsHost(NodeConfig.of(context).data().resolve("streams").resolve("state"),
-                () -> service(context, LocalLogs.class), new Instances(() -> service(context, Cluster.class), () -> {
+                () -> service(context, LocalLogs.class), new ClusterInstances(() -> service(context, Cluster.class), () -> {
                     Broker broker = service(context, Broker.class);
                     return broker == null ? -1 : broker.nodeId();
                 }));

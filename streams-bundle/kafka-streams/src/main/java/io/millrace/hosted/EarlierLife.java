@@ -38,22 +38,22 @@ final class EarlierLife {
     private EarlierLife() {}
 
     /** Of Kafka Streams, for the platform's own engine. If that fails, the job starts nevertheless, later. */
-    static void end(Settings settings, Instances instances) {
+    static void end(Settings settings, ClusterInstances instances) {
         end(settings, instances, false);
     }
 
     /** Of either engine; Kafka Streams, which runs the job from now on, tells the other one's checkpoint nothing of it. What other nodes do of it goes on. */
-    static void endAll(Settings settings, Instances instances) {
+    static void endAll(Settings settings, ClusterInstances instances) {
         end(settings, instances, true);
     }
 
-    private static void end(Settings settings, Instances instances, boolean all) {
+    private static void end(Settings settings, ClusterInstances instances, boolean all) {
         Map<String, Object> client = new HashMap<>(settings.values());
         client.keySet().retainAll(CONNECTING);
         client.put(AdminClientConfig.CLIENT_ID_CONFIG, settings.job() + "-start");
         try (Admin admin = admin(client)) {
-            Predicate<String> stays = id -> all && instances.isOfAnother(settings.job(), id);
-            removeMembers(admin, settings.job(), instances.areSeveral(), stays);
+            Predicate<String> stays = id -> all && instances.belongsToAnotherLiveNode(settings.job(), id);
+            removeMembers(admin, settings.job(), instances.isClustered(), stays);
             String checkpoint = settings.job() + "-job.checkpoint-changelog";
             boolean wasOwn = all && admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get().contains(checkpoint);
             abortTransactions(admin, settings.job(), wasOwn, stays);

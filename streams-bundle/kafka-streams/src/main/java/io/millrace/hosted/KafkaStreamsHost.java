@@ -6,7 +6,7 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.api.plugin.PluginException;
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.hosted.store.HeapRoom;
+import io.millrace.hosted.store.HeapBudget;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,15 +23,15 @@ final class KafkaStreamsHost implements ProgramHost {
 
     private final Path state;
     private final Supplier<LocalLogs> logs;
-    private final Instances instances;
+    private final ClusterInstances instances;
     /** A quarter: the broker and the records under way need theirs. */
-    private final HeapRoom room = new HeapRoom(Runtime.getRuntime().maxMemory() / 4);
+    private final HeapBudget room = new HeapBudget(Runtime.getRuntime().maxMemory() / 4);
 
     /**
      * @param state folder for the state of all jobs
      * @param logs  the broker's, while there is one
      */
-    KafkaStreamsHost(Path state, Supplier<LocalLogs> logs, Instances instances) {
+    KafkaStreamsHost(Path state, Supplier<LocalLogs> logs, ClusterInstances instances) {
         this.state = state;
         this.logs = logs;
         this.instances = instances;
@@ -65,6 +65,6 @@ final class KafkaStreamsHost implements ProgramHost {
 
     @Override
     public void forget(String job) {
-        new StateFolder(state.resolve(job)).delete(job);
+        new JobStateDirectory(state.resolve(job)).delete(job);
     }
 }

@@ -52,7 +52,7 @@ record Settings(String job, Map<String, String> values) {
 
     /** Removes what this node keeps of the job beside its topics. @return how many bytes that were */
     long forget() {
-        return new StateFolder(Path.of(values.get("state.dir")).resolve(job)).delete(job);
+        return new JobStateDirectory(Path.of(values.get("state.dir")).resolve(job)).delete(job);
     }
 
     /** A copy of its own for whoever may change it. */

@@ -86,7 +86,7 @@ record Shape(Set<String> inputs, Collection<Set<String>> together, Map<String, S
                 return Optional.of("waits for its joined topics to have the same number of partitions; they have " + counts);
             }
         }
-        return PatternSources.lacks(builder, partitions);
+        return PatternSources.waitReason(builder, partitions);
     }
 
     /** Topics of others that it writes to; those that a record chooses are not known. */

@@ -1,8 +1,8 @@
 package io.millrace.hosted;
 
 import io.millrace.api.http.HttpError;
-import io.millrace.hosted.store.Layers;
-import io.millrace.hosted.task.Answer;
+import io.millrace.hosted.store.StoreLayers;
+import io.millrace.hosted.task.StoreQueryResult;
 import io.millrace.hosted.task.Failure;
 import io.millrace.hosted.task.TextKey;
 import java.time.Instant;
@@ -35,16 +35,16 @@ final class StoreQuery {
         try {
             StateStore actual = store(store, new ActualStore());
             Object key = TextKey.of(actual, text);
-            Answer answer = new Answer(store, key);
+            StoreQueryResult answer = new StoreQueryResult(store, key);
             switch (actual) {
                 case VersionedKeyValueStore<?, ?> _ -> answer.value(latest(store, key));
                 // Not from 1970 on: a store with a cache would try every minute since then, which takes many seconds.
                 case WindowStore<?, ?> _ -> answer.windows(store(store, QueryableStoreTypes.windowStore())
-                        .fetch(key, key, Instant.ofEpochMilli(Layers.oldest(actual)), Instant.ofEpochMilli(Long.MAX_VALUE)));
+                        .fetch(key, key, Instant.ofEpochMilli(StoreLayers.oldestRetainedTime(actual)), Instant.ofEpochMilli(Long.MAX_VALUE)));
                 case SessionStore<?, ?> _ -> answer.sessions(store(store, QueryableStoreTypes.sessionStore()).fetch(key, key));
                 default -> answer.value(store(store, QueryableStoreTypes.keyValueStore()).get(key));
             }
-            return answer.text().orElseThrow(() -> new HttpError(404, "store " + store + " has no entry for the key " + text));
+            return answer.toJson().orElseThrow(() -> new HttpError(404, "store " + store + " has no entry for the key " + text));
         } catch (UnknownStateStoreException e) {
             throw new HttpError(404, "the job has no store named " + store + "; the job's plan lists its stores");
         } catch (InvalidStateStoreException | IllegalStateException e) {

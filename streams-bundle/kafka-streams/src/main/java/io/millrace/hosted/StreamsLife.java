@@ -44,11 +44,11 @@ final class StreamsLife implements ProgramLife {
     }
 
     /** To be called in the plugin's scope. */
-    static StreamsLife begin(Settings settings, Topology topology, ClassLoader loader, LocalLogs logs, Instances instances) {
+    static StreamsLife begin(Settings settings, Topology topology, ClassLoader loader, LocalLogs logs, ClusterInstances instances) {
         Properties properties = settings.properties();
         instances.configure(settings.job(), properties);
-        KafkaStreams streams = new KafkaStreams(topology, properties, new ProcessClients(logs, settings.job(), instances));
-        StreamsLife life = new StreamsLife(settings.job(), streams, loader, instances.onLoss(() -> EarlierLife.endAll(settings, instances)));
+        KafkaStreams streams = new KafkaStreams(topology, properties, new InProcessClientSupplier(logs, settings.job(), instances));
+        StreamsLife life = new StreamsLife(settings.job(), streams, loader, instances.onNodeLoss(() -> EarlierLife.endAll(settings, instances)));
         streams.setUncaughtExceptionHandler(e -> {
             life.failure.compareAndSet(null, new Failure(e));
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;

@@ -6,7 +6,7 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.Plugin;
 import io.millrace.api.plugin.PluginException;
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.hosted.store.HeapRoom;
+import io.millrace.hosted.store.HeapBudget;
 import io.millrace.hosted.task.Failure;
 import io.millrace.hosted.task.PatternSources;
 import io.millrace.hosted.task.TopologyFlow;
@@ -34,12 +34,12 @@ final class TopologyProgram implements FlowProgram {
     private final Settings settings;
     private final Shape shape;
     private final Supplier<LocalLogs> logs;
-    private final Instances instances;
-    private final HeapRoom room;
-    private final Choice choice;
+    private final ClusterInstances instances;
+    private final HeapBudget room;
+    private final EngineChoice choice;
     private final Optional<Flow> flow;
 
-    private TopologyProgram(Plugin plugin, String className, Settings settings, Shape shape, Supplier<LocalLogs> logs, Instances instances, HeapRoom room)
+    private TopologyProgram(Plugin plugin, String className, Settings settings, Shape shape, Supplier<LocalLogs> logs, ClusterInstances instances, HeapBudget room)
             throws PluginException {
         this.plugin = plugin;
         this.className = className;
@@ -48,8 +48,8 @@ final class TopologyProgram implements FlowProgram {
         this.logs = logs;
         this.instances = instances;
         this.room = room;
-        this.choice = Choice.of(settings, shape.builder());
-        this.flow = choice.isOwn() ? Optional.of(flow(settings)) : Optional.empty();
+        this.choice = EngineChoice.of(settings, shape.builder());
+        this.flow = choice.isMillrace() ? Optional.of(flow(settings)) : Optional.empty();
     }
 
     private Flow flow(Settings own) {
@@ -86,13 +86,13 @@ final class TopologyProgram implements FlowProgram {
         }
 
         @Override
-        public Optional<String> lacks(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
+        public Optional<String> waitReason(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
             return (topology == shape.builder() ? shape : shape.among(topology)).lacks(partitions);
         }
     }
 
     /** @param logs as they are when the program starts */
-    static TopologyProgram define(Plugin plugin, String className, Settings settings, Supplier<LocalLogs> logs, Instances instances, HeapRoom room)
+    static TopologyProgram define(Plugin plugin, String className, Settings settings, Supplier<LocalLogs> logs, ClusterInstances instances, HeapBudget room)
             throws PluginException {
         try (var _ = PluginScope.of(plugin)) {
             StreamsConfig config = new StreamsConfig(settings.properties());
@@ -122,12 +122,12 @@ final class TopologyProgram implements FlowProgram {
 
     @Override
     public String plan() {
-        return choice.line() + "\n" + shape.description();
+        return choice.describe() + "\n" + shape.description();
     }
 
     @Override
     public String drawing() {
-        return "%% " + choice.line() + "\n" + Drawing.of(shape.description());
+        return "%% " + choice.describe() + "\n" + Drawing.of(shape.description());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.millrace.hosted;
 
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.hosted.store.HeapRoom;
+import io.millrace.hosted.store.HeapBudget;
 import io.millrace.hosted.task.TopologyFlow;
 import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.Chunk;
@@ -39,14 +39,14 @@ final class FlowDriver implements AutoCloseable {
 
     private Flow flow;
     private Layout layout;
-    private final Map<String, Integer> counts = new HashMap<>();
+    private final Map<String, Integer> partitionCounts = new HashMap<>();
     private final Map<TopicPartition, List<SimpleRecord>> topics = new HashMap<>();
     private final Map<TopicPartition, Long> positions = new HashMap<>();
     private final Map<TopicPartition, String> metadata = new HashMap<>();
-    private final Map<TopicPartition, Long> handedIn = new HashMap<>();
-    private final List<Sent> open = new ArrayList<>();
+    private final Map<TopicPartition, Long> deliveredOffsets = new HashMap<>();
+    private final List<Sent> uncommitted = new ArrayList<>();
     private final List<Task> tasks = new ArrayList<>();
-    private Tasks life;
+    private Tasks attempt;
 
     private record Sent(TopicPartition to, SimpleRecord record) {}
 
@@ -55,10 +55,10 @@ final class FlowDriver implements AutoCloseable {
      * @param heapBytes the heap budget for state
      */
     FlowDriver(Supplier<Topology> program, Settings settings, Map<String, Integer> inputs, long heapBytes) throws ReflectiveOperationException {
-        counts.putAll(inputs);
+        partitionCounts.putAll(inputs);
         StreamsConfig config = new StreamsConfig(settings.properties());
         Shape shape = Shape.of(program.get(), config);
-        flow = new TopologyFlow(config, shape.builder(), shape.kept(), new HeapRoom(heapBytes), new TopologyFlow.Source() {
+        flow = new TopologyFlow(config, shape.builder(), shape.kept(), new HeapBudget(heapBytes), new TopologyFlow.Source() {
             @Override
             public long clear() {
                 return settings.forget();
@@ -79,7 +79,7 @@ final class FlowDriver implements AutoCloseable {
             }
 
             @Override
-            public Optional<String> lacks(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
+            public Optional<String> waitReason(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
                 return shape.among(topology).lacks(partitions);
             }
         });
@@ -87,36 +87,36 @@ final class FlowDriver implements AutoCloseable {
     }
 
     /** Commits, then creates, expands or deletes source topics, and restarts. A partition count of 0 deletes a topic. */
-    void change(Map<String, Integer> inputs) {
+    void changeTopics(Map<String, Integer> inputs) {
         commit();
-        counts.putAll(inputs);
-        counts.values().removeIf(partitions -> partitions == 0);
+        partitionCounts.putAll(inputs);
+        partitionCounts.values().removeIf(partitions -> partitions == 0);
         topics.keySet().removeIf(partition -> inputs.getOrDefault(partition.topic(), 1) == 0);
         positions.keySet().removeIf(partition -> inputs.getOrDefault(partition.topic(), 1) == 0);
         crash();
     }
 
     /** Describes what the flow is waiting for. Returns an empty string if it is running. */
-    String lacks() {
-        return flow.lacks(topic -> counts.containsKey(topic) ? OptionalInt.of(counts.get(topic)) : OptionalInt.empty()).orElse("");
+    String waitReason() {
+        return flow.lacks(topic -> partitionCounts.containsKey(topic) ? OptionalInt.of(partitionCounts.get(topic)) : OptionalInt.empty()).orElse("");
     }
 
     private int count(String topic) {
-        return counts.getOrDefault(topic, 0);
+        return partitionCounts.getOrDefault(topic, 0);
     }
 
     private void start() {
-        flow = flow.among(flow.pattern().map(pattern -> counts.keySet().stream().filter(pattern).collect(Collectors.toSet())).orElse(Set.of()));
-        if (!lacks().isEmpty()) {
-            life = (_, _, _, _) -> null;
+        flow = flow.among(flow.pattern().map(pattern -> partitionCounts.keySet().stream().filter(pattern).collect(Collectors.toSet())).orElse(Set.of()));
+        if (!waitReason().isEmpty()) {
+            attempt = (_, _, _, _) -> null;
             return;
         }
         layout = flow.layout(this::count);
-        layout.topics().forEach(topic -> counts.put(topic.name(), topic.partitions()));
-        life = flow.begin(this::count);
+        layout.topics().forEach(topic -> partitionCounts.put(topic.name(), topic.partitions()));
+        attempt = flow.begin(this::count);
         for (int part = 0; part < layout.tasks().size(); part++) {
             for (int partition = 0; partition < layout.tasks().get(part); partition++) {
-                Task task = life.make(part, partition, this::count, this::send);
+                Task task = attempt.make(part, partition, this::count, this::send);
                 task.prepare();
                 for (String changelog : task.changelogs()) {
                     TopicPartition from = new TopicPartition(changelog, partition);
@@ -129,9 +129,9 @@ final class FlowDriver implements AutoCloseable {
                 }
                 task.begin(metadata);
                 for (InputPartition input : task.inputs()) {
-                    TopicPartition at = new TopicPartition(input.topic(), input.partition());
-                    handedIn.put(at, positions.getOrDefault(at, 0L));
-                    input.start(positions.getOrDefault(at, 0L), () -> handedIn.get(at) >= log(at).size(), () -> log(at).size(), () -> true);
+                    TopicPartition topicPartition = new TopicPartition(input.topic(), input.partition());
+                    deliveredOffsets.put(topicPartition, positions.getOrDefault(topicPartition, 0L));
+                    input.start(positions.getOrDefault(topicPartition, 0L), () -> deliveredOffsets.get(topicPartition) >= log(topicPartition).size(), () -> log(topicPartition).size(), () -> true);
                 }
                 tasks.add(task);
             }
@@ -148,17 +148,17 @@ final class FlowDriver implements AutoCloseable {
     }
 
     private void send(String topic, int partition, byte[] key, byte[] value, long timestamp, Iterable<Header> headers) {
-        open.add(new Sent(at(topic, partition, key), new SimpleRecord(timestamp, key, value, Utils.toList(headers.iterator()).toArray(Header[]::new))));
+        uncommitted.add(new Sent(partitionFor(topic, partition, key), new SimpleRecord(timestamp, key, value, Utils.toList(headers.iterator()).toArray(Header[]::new))));
     }
 
-    private TopicPartition at(String topic, int partition, byte[] key) {
+    private TopicPartition partitionFor(String topic, int partition, byte[] key) {
         int count = Math.max(1, count(topic));
         return new TopicPartition(topic, partition != Output.BY_KEY ? partition : key == null ? 0 : BuiltInPartitioner.partitionForKey(key, count));
     }
 
     /** Appends a record to an input topic. */
     void feed(String topic, byte[] key, byte[] value, long timestamp, Header... headers) {
-        log(at(topic, Output.BY_KEY, key)).add(new SimpleRecord(timestamp, key, value, headers));
+        log(partitionFor(topic, Output.BY_KEY, key)).add(new SimpleRecord(timestamp, key, value, headers));
     }
 
     /** Processes all input in timestamp order and commits after each record, like Kafka's TopologyTestDriver. */
@@ -196,11 +196,11 @@ final class FlowDriver implements AutoCloseable {
     private void deliver() {
         for (Task task : tasks) {
             for (InputPartition input : task.inputs()) {
-                TopicPartition at = new TopicPartition(input.topic(), input.partition());
-                long from = handedIn.get(at);
-                if (from < log(at).size()) {
-                    handedIn.put(at, (long) log(at).size());
-                    input.add(new Chunk(records(at, from).iterator(), log(at).size()));
+                TopicPartition topicPartition = new TopicPartition(input.topic(), input.partition());
+                long from = deliveredOffsets.get(topicPartition);
+                if (from < log(topicPartition).size()) {
+                    deliveredOffsets.put(topicPartition, (long) log(topicPartition).size());
+                    input.add(new Chunk(records(topicPartition, from).iterator(), log(topicPartition).size()));
                 }
                 input.failure().ifPresent(failure -> {
                     throw failure;
@@ -212,13 +212,13 @@ final class FlowDriver implements AutoCloseable {
     /** Commits the output, the state changes and the input offsets atomically. */
     void commit() {
         tasks.forEach(Task::flush);
-        open.forEach(sent -> log(sent.to()).add(sent.record()));
-        open.clear();
+        uncommitted.forEach(sent -> log(sent.to()).add(sent.record()));
+        uncommitted.clear();
         for (Task task : tasks) {
             for (InputPartition input : task.inputs()) {
-                TopicPartition at = new TopicPartition(input.topic(), input.partition());
-                positions.put(at, input.position());
-                metadata.put(at, input.metadata());
+                TopicPartition topicPartition = new TopicPartition(input.topic(), input.partition());
+                positions.put(topicPartition, input.position());
+                metadata.put(topicPartition, input.metadata());
             }
             task.committed();
         }
@@ -232,7 +232,7 @@ final class FlowDriver implements AutoCloseable {
     /** Discards all uncommitted work and restarts from the last commit. */
     void crash() {
         close();
-        open.clear();
+        uncommitted.clear();
         start();
     }
 
@@ -242,7 +242,7 @@ final class FlowDriver implements AutoCloseable {
                 .flatMap(partition -> log(partition).stream()).toList();
     }
 
-    Optional<String> ask(String store, String key) {
+    Optional<String> query(String store, String key) {
         return tasks.stream().map(task -> task.ask(store, key)).flatMap(Optional::stream).findFirst();
     }
 
@@ -254,6 +254,6 @@ final class FlowDriver implements AutoCloseable {
     public void close() {
         tasks.forEach(Task::close);
         tasks.clear();
-        life.close();
+        attempt.close();
     }
 }

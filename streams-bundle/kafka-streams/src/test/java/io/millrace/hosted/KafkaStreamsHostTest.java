@@ -11,11 +11,11 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaStreamsHostTest {
 
     @Test
-    void theStateOfAJobThatRanElsewhereGoesAndThatOfOthersStays(@TempDir Path state) throws IOException {
+    void forgettingAJobDeletesOnlyItsOwnState(@TempDir Path state) throws IOException {
         Path old = Files.createDirectories(state.resolve("words").resolve("1_0").resolve("rocksdb"));
         Files.writeString(old.resolve("000004.sst"), "deleted since");
         Path other = Files.createDirectories(state.resolve("words-2").resolve("1_0"));
-        KafkaStreamsHost host = new KafkaStreamsHost(state, () -> null, new Instances(() -> null, () -> -1));
+        KafkaStreamsHost host = new KafkaStreamsHost(state, () -> null, new ClusterInstances(() -> null, () -> -1));
 
         host.forget("words");
         host.forget("never-ran");

@@ -79,55 +79,55 @@ class KafkaStreamsOracleTest {
             }
             for (String topic : program.outputs()) {
                 results.put(topic, driver.createOutputTopic(topic, new ByteArrayDeserializer(), new ByteArrayDeserializer()).readRecordsToList().stream()
-                        .map(record -> text(record.key()) + "=" + text(record.value()) + "@" + record.timestamp() + told(record.headers().toArray())).toList());
+                        .map(record -> text(record.key()) + "=" + text(record.value()) + "@" + record.timestamp() + describe(record.headers().toArray())).toList());
             }
         }
         return results;
     }
 
-    private static String told(Header[] headers) {
-        StringBuilder told = new StringBuilder();
+    private static String describe(Header[] headers) {
+        StringBuilder description = new StringBuilder();
         for (Header header : headers) {
-            told.append(' ').append(header.key()).append(':').append(text(header.value()));
+            description.append(' ').append(header.key()).append(':').append(text(header.value()));
         }
-        return told.toString();
+        return description.toString();
     }
 
-    private static String told(SimpleRecord record) {
-        return text(Utils.toNullableArray(record.key())) + "=" + text(Utils.toNullableArray(record.value())) + "@" + record.timestamp() + told(record.headers());
+    private static String describe(SimpleRecord record) {
+        return text(Utils.toNullableArray(record.key())) + "=" + text(Utils.toNullableArray(record.value())) + "@" + record.timestamp() + describe(record.headers());
     }
 
     @Test
-    void resultsAreThoseOfKafkaStreams(@TempDir Path folder) throws Exception {
+    void resultsAreThoseOfKafkaStreams(@TempDir Path directory) throws Exception {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            check(seed, folder, false, Long.MAX_VALUE);
-        }
-    }
-
-    @Test
-    void resultsAreTheSameWithCrashes(@TempDir Path folder) throws Exception {
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            check(seed, folder, true, Long.MAX_VALUE);
+            check(seed, directory, false, Long.MAX_VALUE);
         }
     }
 
     @Test
-    void resultsAreTheSameWhenStateGoesToDisk(@TempDir Path folder) throws Exception {
+    void resultsAreTheSameWithCrashes(@TempDir Path directory) throws Exception {
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            check(seed, folder, true, 3_000);
+            check(seed, directory, true, Long.MAX_VALUE);
+        }
+    }
+
+    @Test
+    void resultsAreTheSameWhenStateMovesToDisk(@TempDir Path directory) throws Exception {
+        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+            check(seed, directory, true, 3_000);
         }
     }
 
     /** @param heap the heap budget in bytes; larger state moves to disk */
-    static void check(long seed, Path folder, boolean crashes, long heap) throws Exception {
+    static void check(long seed, Path directory, boolean crashes, long heap) throws Exception {
         RandomProgram program = new RandomProgram(seed);
         List<Input> inputs = inputs(seed, program.hasPattern());
-        Map<String, List<String>> expected = expected(program, inputs, folder.resolve("theirs-" + seed));
-        if (crashes && program.losesTime()) {
+        Map<String, List<String>> expected = expected(program, inputs, directory.resolve("theirs-" + seed));
+        if (crashes && program.losesStreamTime()) {
             return;
         }
         Random random = new Random(seed);
-        try (FlowDriver driver = new FlowDriver(program, settings(folder.resolve("ours-" + seed)), Map.of("a", 1, "a2", 1, "b", 1, "t", 1, "u", 1), heap)) {
+        try (FlowDriver driver = new FlowDriver(program, settings(directory.resolve("ours-" + seed)), Map.of("a", 1, "a2", 1, "b", 1, "t", 1, "u", 1), heap)) {
             for (Input input : inputs) {
                 driver.feed(input.topic(), input.key(), input.value(), input.timestamp(), input.header());
                 driver.drain();
@@ -137,7 +137,7 @@ class KafkaStreamsOracleTest {
                 }
             }
             for (String topic : program.outputs()) {
-                assertThat(driver.read(topic)).as("%s, topic %s", program, topic).extracting(KafkaStreamsOracleTest::told).containsExactlyElementsOf(expected.get(topic));
+                assertThat(driver.read(topic)).as("%s, topic %s", program, topic).extracting(KafkaStreamsOracleTest::describe).containsExactlyElementsOf(expected.get(topic));
             }
         }
     }

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 class MissingSerdeTest {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void aStoreWithoutASerdeSaysHowToGiveItOne() throws Exception {
-        Settings settings = Settings.of("prices", Map.of(), "localhost:9092", folder);
+    void aMissingSerdeFailsWithTheStoreNameAndTheFix() throws Exception {
+        Settings settings = Settings.of("prices", Map.of(), "localhost:9092", directory);
         assertThatThrownBy(() -> new FlowDriver(() -> {
             StreamsBuilder builder = new StreamsBuilder();
             builder.table("prices", Consumed.with(Serdes.String(), Serdes.String())).mapValues(String::length, Materialized.as("lengths"));

@@ -39,12 +39,12 @@ import org.apache.kafka.streams.state.WindowStore;
 final class RandomProgram implements Supplier<Topology> {
 
     static final List<String> INPUTS = List.of("a", "b", "t", "u");
-    private static final Serde<String> TEXT = Serdes.String();
+    private static final Serde<String> STRING = Serdes.String();
 
     private final long seed;
-    private final StringBuilder told = new StringBuilder();
+    private final StringBuilder description = new StringBuilder();
     private int outputs;
-    private boolean losesTime;
+    private boolean losesStreamTime;
 
     private Random random;
     private List<KStream<String, String>> streams;
@@ -56,13 +56,13 @@ final class RandomProgram implements Supplier<Topology> {
 
     @Override
     public Topology get() {
-        told.setLength(0);
-        losesTime = false;
+        description.setLength(0);
+        losesStreamTime = false;
         random = new Random(seed);
         StreamsBuilder builder = new StreamsBuilder();
-        Consumed<String, String> texts = Consumed.with(TEXT, TEXT);
-        streams = new ArrayList<>(List.of(hasPattern() ? builder.stream(Pattern.compile("a\\d*"), texts) : builder.stream("a", texts), builder.stream("b", texts)));
-        tables = new ArrayList<>(List.of(builder.table("t", texts, materialized()), builder.table("u", texts)));
+        Consumed<String, String> strings = Consumed.with(STRING, STRING);
+        streams = new ArrayList<>(List.of(hasPattern() ? builder.stream(Pattern.compile("a\\d*"), strings) : builder.stream("a", strings), builder.stream("b", strings)));
+        tables = new ArrayList<>(List.of(builder.table("t", strings, materialized()), builder.table("u", strings)));
         int steps = 2 + random.nextInt(5);
         for (int i = 0; i < steps; i++) {
             if (random.nextInt(3) == 0) {
@@ -72,8 +72,8 @@ final class RandomProgram implements Supplier<Topology> {
             }
         }
         outputs = 0;
-        streams.subList(2, streams.size()).forEach(stream -> stream.to("out-" + outputs++, Produced.with(TEXT, TEXT)));
-        tables.subList(2, tables.size()).forEach(table -> table.toStream().to("out-" + outputs++, Produced.with(TEXT, TEXT)));
+        streams.subList(2, streams.size()).forEach(stream -> stream.to("out-" + outputs++, Produced.with(STRING, STRING)));
+        tables.subList(2, tables.size()).forEach(table -> table.toStream().to("out-" + outputs++, Produced.with(STRING, STRING)));
         return builder.build();
     }
 
@@ -86,8 +86,8 @@ final class RandomProgram implements Supplier<Topology> {
      * Returns whether the topology uses windows, sessions, outer joins or suppression. These Kafka Streams processors
      * lose their observed stream time in a restart, on either engine.
      */
-    boolean losesTime() {
-        return losesTime;
+    boolean losesStreamTime() {
+        return losesStreamTime;
     }
 
     /** Returns the names of the output topics. */
@@ -96,7 +96,7 @@ final class RandomProgram implements Supplier<Topology> {
     }
 
     private <S extends StateStore> Materialized<String, String, S> materialized() {
-        Materialized<String, String, S> with = Materialized.with(TEXT, TEXT);
+        Materialized<String, String, S> with = Materialized.with(STRING, STRING);
         return random.nextBoolean() ? with.withCachingDisabled() : with;
     }
 
@@ -108,9 +108,9 @@ final class RandomProgram implements Supplier<Topology> {
         return tables.get(random.nextInt(tables.size()));
     }
 
-    private int choose(String of, int kinds) {
+    private int choose(String step, int kinds) {
         int kind = random.nextInt(kinds);
-        told.append(of).append(kind).append(' ');
+        description.append(step).append(kind).append(' ');
         return kind;
     }
 
@@ -134,8 +134,8 @@ final class RandomProgram implements Supplier<Topology> {
             case 10 -> sessions(grouped(stream));
             case 11 -> join(stream, stream());
             case 12 -> tables.add(stream.toTable(materialized()));
-            case 13 -> streams.add(stream.repartition(Repartitioned.with(TEXT, TEXT)));
-            default -> streams.add(stream.process(Marking::new));
+            case 13 -> streams.add(stream.repartition(Repartitioned.with(STRING, STRING)));
+            default -> streams.add(stream.process(HeaderAdder::new));
         }
     }
 
@@ -145,8 +145,8 @@ final class RandomProgram implements Supplier<Topology> {
     }
 
     private KGroupedStream<String, String> grouped(KStream<String, String> stream) {
-        return random.nextBoolean() ? stream.groupByKey(Grouped.with(TEXT, TEXT))
-                : stream.groupBy((key, value) -> value == null ? key : "k" + value.length() % 4, Grouped.with(TEXT, TEXT));
+        return random.nextBoolean() ? stream.groupByKey(Grouped.with(STRING, STRING))
+                : stream.groupBy((key, value) -> value == null ? key : "k" + value.length() % 4, Grouped.with(STRING, STRING));
     }
 
     private void windows(KGroupedStream<String, String> grouped) {
@@ -158,25 +158,25 @@ final class RandomProgram implements Supplier<Topology> {
             default -> grouped.windowedBy(TimeWindows.ofSizeAndGrace(ms(15), ms(5))).emitStrategy(EmitStrategy.onWindowClose())
                     .reduce((one, two) -> tail(one + two), store);
         };
-        leave(table);
+        addWindowedResult(table);
     }
 
     private void sessions(KGroupedStream<String, String> grouped) {
-        leave(grouped.windowedBy(SessionWindows.ofInactivityGapAndGrace(ms(8), ms(12))).aggregate(() -> "", (_, value, all) -> tail(all + value),
+        addWindowedResult(grouped.windowedBy(SessionWindows.ofInactivityGapAndGrace(ms(8), ms(12))).aggregate(() -> "", (_, value, all) -> tail(all + value),
                 (_, one, two) -> tail(one + two), materialized()));
     }
 
-    private void leave(KTable<Windowed<String>, String> table) {
-        losesTime = true;
-        KTable<Windowed<String>, String> told = choose("leave", 3) == 0 ? table.suppress(Suppressed.untilTimeLimit(ms(10), BufferConfig.maxRecords(5).emitEarlyWhenFull())) : table;
-        streams.add(told.toStream((window, _) -> window.key() + "@" + window.window().start() + "-" + window.window().end()));
+    private void addWindowedResult(KTable<Windowed<String>, String> table) {
+        losesStreamTime = true;
+        KTable<Windowed<String>, String> result = choose("leave", 3) == 0 ? table.suppress(Suppressed.untilTimeLimit(ms(10), BufferConfig.maxRecords(5).emitEarlyWhenFull())) : table;
+        streams.add(result.toStream((window, _) -> window.key() + "@" + window.window().start() + "-" + window.window().end()));
     }
 
     private void join(KStream<String, String> left, KStream<String, String> right) {
-        StreamJoined<String, String, String> stores = StreamJoined.with(TEXT, TEXT, TEXT);
+        StreamJoined<String, String, String> stores = StreamJoined.with(STRING, STRING, STRING);
         JoinWindows windows = JoinWindows.ofTimeDifferenceAndGrace(ms(10), ms(5));
         int kind = choose("join", 3);
-        losesTime |= kind > 0;
+        losesStreamTime |= kind > 0;
         streams.add(switch (kind) {
             case 0 -> left.join(right, (one, two) -> tail(one + "&" + two), windows, stores);
             case 1 -> left.leftJoin(right, (one, two) -> tail(one + "&" + two), windows, stores);
@@ -192,12 +192,12 @@ final class RandomProgram implements Supplier<Topology> {
             case 2 -> tables.add(table.join(table(), (one, two) -> tail(one + "=" + two), materialized()));
             case 3 -> tables.add(table.leftJoin(table(), (one, two) -> tail(one + "<" + two), materialized()));
             case 4 -> tables.add(table.outerJoin(table(), (one, two) -> tail(one + "~" + two)));
-            case 5 -> tables.add(table.groupBy((_, value) -> new KeyValue<>("k" + value.length() % 3, value), Grouped.with(TEXT, TEXT))
+            case 5 -> tables.add(table.groupBy((_, value) -> new KeyValue<>("k" + value.length() % 3, value), Grouped.with(STRING, STRING))
                     .aggregate(() -> "0", (_, value, sum) -> Integer.toString(Integer.parseInt(sum) + value.length()),
                             (_, value, sum) -> Integer.toString(Integer.parseInt(sum) - value.length()), materialized()));
             case 6 -> tables.add(table.join(table(), (String value) -> "k" + value.length() % 5, (one, two) -> tail(one + ">" + two), materialized()));
             case 7 -> {
-                losesTime = true;
+                losesStreamTime = true;
                 tables.add(table.suppress(Suppressed.untilTimeLimit(ms(10), BufferConfig.unbounded())));
             }
             default -> streams.add(table.toStream());
@@ -206,11 +206,11 @@ final class RandomProgram implements Supplier<Topology> {
 
     @Override
     public String toString() {
-        return "seed " + seed + (hasPattern() ? ", a pattern: " : ": ") + told;
+        return "seed " + seed + (hasPattern() ? ", a pattern: " : ": ") + description;
     }
 
     /** Adds a header to each record. */
-    private static final class Marking extends ContextualProcessor<String, String, String, String> {
+    private static final class HeaderAdder extends ContextualProcessor<String, String, String, String> {
 
         @Override
         public void process(Record<String, String> record) {

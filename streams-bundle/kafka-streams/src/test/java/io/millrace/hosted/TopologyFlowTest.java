@@ -31,14 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TopologyFlowTest {
 
-    private static final Consumed<String, String> TEXTS = Consumed.with(Serdes.String(), Serdes.String());
+    private static final Consumed<String, String> STRINGS = Consumed.with(Serdes.String(), Serdes.String());
     private static final Consumed<String, Integer> NUMBERS = Consumed.with(Serdes.String(), Serdes.Integer());
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private FlowDriver driver(Consumer<StreamsBuilder> program, Map<String, String> config, Map<String, Integer> inputs) throws Exception {
-        Settings settings = Settings.of("job", config, "localhost:1", folder);
+        Settings settings = Settings.of("job", config, "localhost:1", directory);
         return new FlowDriver(() -> {
             StreamsBuilder builder = new StreamsBuilder();
             program.accept(builder);
@@ -66,7 +66,7 @@ class TopologyFlowTest {
     }
 
     @Test
-    void aRecordThatCannotBeReadIsNamedAndThoseBeforeItAreKept() throws Exception {
+    void aDeserializationErrorNamesTheRecordAndEarlierRecordsAreCommitted() throws Exception {
         try (FlowDriver driver = driver(TopologyFlowTest::copy, Map.of(), Map.of("in", 1))) {
             feed(driver);
             assertThatThrownBy(driver::drain).hasMessageContaining("record in-0@1 cannot be deserialized").hasMessageContaining("deserialization.exception.handler")
@@ -76,7 +76,7 @@ class TopologyFlowTest {
     }
 
     @Test
-    void recordsThatFailArePassedOverAndPutAsideIfTheConfigurationSaysSo() throws Exception {
+    void failedRecordsAreSkippedAndSentToTheDeadLetterQueueIfConfigured() throws Exception {
         Map<String, String> lenient = Map.of(StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG, LogAndContinueExceptionHandler.class.getName(),
                 StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG, LogAndContinueProcessingExceptionHandler.class.getName(),
                 StreamsConfig.ERRORS_DEAD_LETTER_QUEUE_TOPIC_NAME_CONFIG, "aside");
@@ -99,7 +99,7 @@ class TopologyFlowTest {
 
     @Test
     void countsAreExactOverSeveralPartitionsAndCrashes() throws Exception {
-        try (FlowDriver driver = driver(builder -> builder.stream("in", TEXTS).groupBy((_, value) -> value, Grouped.with("words", Serdes.String(), Serdes.String()))
+        try (FlowDriver driver = driver(builder -> builder.stream("in", STRINGS).groupBy((_, value) -> value, Grouped.with("words", Serdes.String(), Serdes.String()))
                 .count(Materialized.as("counts")).toStream().to("out", Produced.with(Serdes.String(), Serdes.Long())), Map.of(), Map.of("in", 3))) {
             Map<String, Long> expected = new TreeMap<>();
             for (int i = 0; i < 300; i++) {
@@ -117,17 +117,17 @@ class TopologyFlowTest {
             Map<String, Long> counts = new HashMap<>();
             driver.read("out").forEach(record -> counts.put(new String(Utils.toArray(record.key()), StandardCharsets.UTF_8), record.value().duplicate().getLong()));
             assertThat(counts).isEqualTo(expected);
-            assertThat(driver.ask("counts", "w1")).hasValue("{\"store\":\"counts\",\"key\":\"w1\",\"value\":" + expected.get("w1") + "}");
-            assertThat(driver.ask("counts", "nothing")).isEmpty();
+            assertThat(driver.query("counts", "w1")).hasValue("{\"store\":\"counts\",\"key\":\"w1\",\"value\":" + expected.get("w1") + "}");
+            assertThat(driver.query("counts", "nothing")).isEmpty();
         }
     }
 
     @Test
-    void aTableThatIsItsOwnChangelogComesBackAsFarAsItWasRead() throws Exception {
+    void aSourceTopicChangelogIsRestoredUpToTheCommittedOffset() throws Exception {
         Map<String, String> optimized = Map.of(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, StreamsConfig.OPTIMIZE);
         try (FlowDriver driver = driver(builder -> {
-            var table = builder.table("table", TEXTS, Materialized.as("names"));
-            builder.stream("in", TEXTS).join(table, (value, name) -> value + name).to("out", Produced.with(Serdes.String(), Serdes.String()));
+            var table = builder.table("table", STRINGS, Materialized.as("names"));
+            builder.stream("in", STRINGS).join(table, (value, name) -> value + name).to("out", Produced.with(Serdes.String(), Serdes.String()));
         }, optimized, Map.of("in", 1, "table", 1))) {
             driver.feed("table", bytes("a"), bytes("1"), 1);
             driver.drain();
@@ -141,33 +141,33 @@ class TopologyFlowTest {
     }
 
     private static void countOrders(StreamsBuilder builder) {
-        builder.stream(Pattern.compile("orders-\\w+"), TEXTS).groupBy((_, product) -> product, Grouped.with("products", Serdes.String(), Serdes.String()))
+        builder.stream(Pattern.compile("orders-\\w+"), STRINGS).groupBy((_, product) -> product, Grouped.with("products", Serdes.String(), Serdes.String()))
                 .count(Materialized.as("counts")).toStream().to("out", Produced.with(Serdes.String(), Serdes.Long()));
-        builder.stream(Pattern.compile("visits-\\w+"), TEXTS).to("pages", Produced.with(Serdes.String(), Serdes.String()));
+        builder.stream(Pattern.compile("visits-\\w+"), STRINGS).to("pages", Produced.with(Serdes.String(), Serdes.String()));
     }
 
     @Test
-    void aPatternIsWaitedForIfNothingElseIsReadOrItsPartitionsCount() throws Exception {
+    void anUnmatchedPatternBlocksTheJobIfItIsTheOnlyInputOrSizesARepartitionTopic() throws Exception {
         try (FlowDriver driver = driver(TopologyFlowTest::countOrders, Map.of(), Map.of("other", 3))) {
-            assertThat(driver.lacks()).isEqualTo("waits for a topic that matches orders-\\w+ or visits-\\w+");
-            driver.change(Map.of("visits-de", 2));
-            assertThat(driver.lacks()).isEqualTo("waits for a topic that matches orders-\\w+");
-            driver.change(Map.of("orders-de", 2, "visits-de", 0));
-            assertThat(driver.lacks()).isEmpty();
+            assertThat(driver.waitReason()).isEqualTo("waits for a topic that matches orders-\\w+ or visits-\\w+");
+            driver.changeTopics(Map.of("visits-de", 2));
+            assertThat(driver.waitReason()).isEqualTo("waits for a topic that matches orders-\\w+");
+            driver.changeTopics(Map.of("orders-de", 2, "visits-de", 0));
+            assertThat(driver.waitReason()).isEmpty();
         }
     }
 
     @Test
-    void topicsOfAPatternAreReadFromWhenTheyComeUntilTheyGo() throws Exception {
+    void matchingTopicsAreReadFromTheirCreationUntilTheirDeletion() throws Exception {
         try (FlowDriver driver = driver(TopologyFlowTest::countOrders, Map.of(), Map.of("other", 3, "orders-de", 2))) {
             Map<String, Long> expected = new TreeMap<>();
             for (int i = 0; i < 300; i++) {
                 if (i == 100) {
                     // The last ten records were written before the job discovered their topic.
-                    driver.change(Map.of("orders-fr", 1));
+                    driver.changeTopics(Map.of("orders-fr", 1));
                 } else if (i == 200) {
                     driver.drain();
-                    driver.change(Map.of("orders-de", 0, "orders-nl", 2));
+                    driver.changeTopics(Map.of("orders-de", 0, "orders-nl", 2));
                 }
                 String topic = i >= 90 && i % 2 == 0 ? "orders-fr" : i < 200 ? "orders-de" : "orders-nl";
                 driver.feed(i % 10 == 0 ? "other" : topic, bytes("k" + i), bytes("p" + i % 7), i);
@@ -189,8 +189,8 @@ class TopologyFlowTest {
     }
 
     @Test
-    void schedulesRunByRecordsAndByTheClockAndKnowTheTimeFromBefore() throws Exception {
-        try (FlowDriver driver = driver(builder -> builder.stream("in", TEXTS).process(Ticking::new).to("out", Produced.with(Serdes.String(), Serdes.String())), Map.of(),
+    void punctuatorsRunByStreamTimeAndWallClockAndStreamTimeSurvivesACrash() throws Exception {
+        try (FlowDriver driver = driver(builder -> builder.stream("in", STRINGS).process(PunctuatingProcessor::new).to("out", Produced.with(Serdes.String(), Serdes.String())), Map.of(),
                 Map.of("in", 1))) {
             driver.feed("in", bytes("a"), bytes("x"), 100);
             driver.drain();
@@ -206,7 +206,7 @@ class TopologyFlowTest {
         }
     }
 
-    private static final class Ticking extends ContextualProcessor<String, String, String, String> {
+    private static final class PunctuatingProcessor extends ContextualProcessor<String, String, String, String> {
 
         @Override
         public void init(ProcessorContext<String, String> context) {

@@ -10,9 +10,9 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /** Lists the transactions that the brokers know, including completed ones. */
 public final class KnownTransactions {
 
-    private static final int FIRST_MILLIS = 1_500;
-    private static final int LAST_MILLIS = 30_000;
-    private static final int PAUSE_MILLIS = 100;
+    private static final int INITIAL_TIMEOUT_MS = 1_500;
+    private static final int MAX_TIMEOUT_MS = 30_000;
+    private static final int RETRY_BACKOFF_MS = 100;
 
     private KnownTransactions() {}
 
@@ -24,14 +24,14 @@ public final class KnownTransactions {
      * @throws ExecutionException if the last attempt fails, or the brokers do not support the request
      */
     public static Collection<TransactionListing> of(Admin admin) throws ExecutionException, InterruptedException {
-        for (int millis = FIRST_MILLIS; ; millis *= 2) {
+        for (int timeoutMs = INITIAL_TIMEOUT_MS; ; timeoutMs *= 2) {
             try {
-                return admin.listTransactions(new ListTransactionsOptions().timeoutMs(millis)).all().get();
+                return admin.listTransactions(new ListTransactionsOptions().timeoutMs(timeoutMs)).all().get();
             } catch (ExecutionException e) {
-                if (e.getCause() instanceof UnsupportedVersionException || millis > LAST_MILLIS / 2) {
+                if (e.getCause() instanceof UnsupportedVersionException || timeoutMs > MAX_TIMEOUT_MS / 2) {
                     throw e;
                 }
-                Thread.sleep(PAUSE_MILLIS);
+                Thread.sleep(RETRY_BACKOFF_MS);
             }
         }
     }

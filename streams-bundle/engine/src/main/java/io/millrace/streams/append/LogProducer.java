@@ -43,33 +43,33 @@ final class LogProducer implements Producer<byte[], byte[]> {
 
     private final LogWriter writer;
     private final ProducerSettings settings;
-    private final Questions questions;
+    private final BlockingCalls calls;
     private final TransactionState state;
-    private final Outbox outbox;
+    private final RecordAccumulator accumulator;
     private volatile boolean closed;
 
     LogProducer(LogWriter writer, ProducerSettings settings) {
         this.writer = writer;
         this.settings = settings;
-        this.questions = new Questions(settings.maxBlock());
+        this.calls = new BlockingCalls(settings.maxBlock());
         this.state = new TransactionState(settings.transactionalId());
-        this.outbox = new Outbox(writer, settings, state::failed);
+        this.accumulator = new RecordAccumulator(writer, settings, state::onError);
     }
 
     @Override
     public void initTransactions() {
         checkOpen();
-        if (!state.isNew()) {
+        if (!state.isUninitialized()) {
             throw new IllegalStateException("transactional id " + settings.transactionalId() + " is already initialized");
         }
-        state.opened(ask("InitProducerId", () -> writer.open(settings.transactionTimeout())));
+        state.onInitialized(callCoordinator("InitProducerId", () -> writer.open(settings.transactionTimeout())));
     }
 
     @Override
     public void beginTransaction() {
         checkOpen();
         state.begin();
-        outbox.begin(state.producer());
+        accumulator.begin(state.producer());
     }
 
     @Override
@@ -81,23 +81,23 @@ final class LogProducer implements Producer<byte[], byte[]> {
     public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
         checkOpen();
         try {
-            state.touch();
+            state.beforeWrite();
             Header[] headers = record.headers().toArray();
-            int bytes = Batch.sizeBound(record.key(), record.value(), headers);
-            if (bytes + Batch.HEADER > settings.maxRecordBytes()) {
+            int bytes = ProducerBatch.maxRecordSize(record.key(), record.value(), headers);
+            if (bytes + ProducerBatch.HEADER_SIZE > settings.maxRecordBytes()) {
                 checkSize(record, headers);
             }
             long timestamp = record.timestamp() == null ? System.currentTimeMillis() : record.timestamp();
-            SentRecord sent = outbox.add(record.topic(), record.partition(), timestamp, record.key(), record.value(), headers, bytes, callback);
+            RecordFuture sent = accumulator.add(record.topic(), record.partition(), timestamp, record.key(), record.value(), headers, bytes, callback);
             return sent != null ? sent : awaitTopic(record.topic(), record.partition(), () ->
-                    outbox.add(record.topic(), record.partition(), timestamp, record.key(), record.value(), headers, bytes, callback));
-        } catch (ApiException refused) {
-            state.failed(refused);
+                    accumulator.add(record.topic(), record.partition(), timestamp, record.key(), record.value(), headers, bytes, callback));
+        } catch (ApiException e) {
+            state.onError(e);
             if (callback != null) {
-                callback.onCompletion(SentRecord.nowhere(new TopicPartition(record.topic(), record.partition() == null ? RecordMetadata.UNKNOWN_PARTITION
-                        : record.partition())), refused);
+                callback.onCompletion(RecordFuture.failedMetadata(new TopicPartition(record.topic(), record.partition() == null ? RecordMetadata.UNKNOWN_PARTITION
+                        : record.partition())), e);
             }
-            return CompletableFuture.failedFuture(refused);
+            return CompletableFuture.failedFuture(e);
         }
     }
 
@@ -115,30 +115,30 @@ final class LogProducer implements Producer<byte[], byte[]> {
      * @param attempt returns null while the topic or partition does not exist
      */
     private <T> T awaitTopic(String topic, Integer partition, Supplier<T> attempt) {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true) {
-            if (outbox.topic(topic).isEmpty()) {
-                create(topic);
+            if (accumulator.topic(topic).isEmpty()) {
+                requestTopicCreation(topic);
             }
-            T there = attempt.get();
-            if (there != null) {
-                return there;
+            T result = attempt.get();
+            if (result != null) {
+                return result;
             }
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-            if (millis >= settings.maxBlock().toMillis()) {
-                Optional<Topic> found = outbox.topic(topic);
-                throw new TimeoutException(found.isEmpty() ? "Topic " + topic + " not present in metadata after " + millis + " ms."
-                        : "Partition " + partition + " of topic " + topic + " with partition count " + found.get().partitions() + " is not present in metadata after "
-                                + millis + " ms.");
+            long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            if (elapsedMs >= settings.maxBlock().toMillis()) {
+                Optional<Topic> metadata = accumulator.topic(topic);
+                throw new TimeoutException(metadata.isEmpty() ? "Topic " + topic + " not present in metadata after " + elapsedMs + " ms."
+                        : "Partition " + partition + " of topic " + topic + " with partition count " + metadata.get().partitions() + " is not present in metadata after "
+                                + elapsedMs + " ms.");
             }
-            Questions.pause();
+            BlockingCalls.backOff();
         }
     }
 
-    private void create(String topic) {
+    private void requestTopicCreation(String topic) {
         try {
-            questions.ask("topic " + topic, () -> writer.create(topic), Refusal::of);
-        } catch (TimeoutException | UnknownTopicOrPartitionException notYet) {
+            calls.call("topic " + topic, () -> writer.create(topic), ProducerErrors::of);
+        } catch (TimeoutException | UnknownTopicOrPartitionException e) {
             // Another client may still create the topic.
         }
     }
@@ -149,65 +149,65 @@ final class LogProducer implements Producer<byte[], byte[]> {
         if (offsets.isEmpty()) {
             return;
         }
-        state.touch();
+        state.beforeWrite();
         List<Position> positions = new ArrayList<>(offsets.size());
         offsets.forEach((partition, position) -> positions.add(new Position(partition.topic(), partition.partition(), position.offset(),
                 position.leaderEpoch().orElse(RecordBatch.NO_PARTITION_LEADER_EPOCH), position.metadata())));
         Committer committer = new Committer(group.groupId(), group.memberId(), group.generationId(), group.groupInstanceId());
-        ask("TxnOffsetCommit", () -> writer.commit(state.producer(), committer, positions));
+        callCoordinator("TxnOffsetCommit", () -> writer.commit(state.producer(), committer, positions));
     }
 
     @Override
     public void commitTransaction() {
         checkOpen();
-        boolean touched = state.commits();
-        Questions.await(outbox.flush());
+        boolean started = state.beginCommit();
+        BlockingCalls.await(accumulator.flush());
         if (state.failure() != null) {
             throw state.failure();
         }
-        end(touched, true);
+        end(started, true);
     }
 
     @Override
     public void abortTransaction() {
         checkOpen();
-        boolean touched = state.aborts();
-        Questions.await(outbox.drop());
-        end(touched, false);
+        boolean started = state.beginAbort();
+        BlockingCalls.await(accumulator.abortUnsent());
+        end(started, false);
     }
 
     /** @param started whether the transaction coordinator may know of the transaction */
-    private void end(boolean touched, boolean commit) {
-        state.ended(touched ? ask("EndTxn(" + commit + ")", () -> writer.end(state.producer(), commit)) : state.producer());
+    private void end(boolean started, boolean commit) {
+        state.onCompleted(started ? callCoordinator("EndTxn(" + commit + ")", () -> writer.end(state.producer(), commit)) : state.producer());
     }
 
     /** Sends a transactional request. A failure is recorded as either an abortable or a fatal error. */
-    private <T> T ask(String what, Supplier<CompletableFuture<T>> question) {
+    private <T> T callCoordinator(String requestName, Supplier<CompletableFuture<T>> request) {
         try {
-            return questions.ask(what, question, Refusal::ofTransaction);
-        } catch (RuntimeException refused) {
-            if (Refusal.isAbortable(refused)) {
-                state.failed(refused);
-            } else if (state.producer() != null || !(refused instanceof TimeoutException)) {
+            return calls.call(requestName, request, ProducerErrors::ofTransaction);
+        } catch (RuntimeException e) {
+            if (ProducerErrors.isAbortable(e)) {
+                state.onError(e);
+            } else if (state.producer() != null || !(e instanceof TimeoutException)) {
                 // Only a timeout of InitProducerId may be retried.
-                state.broken(refused);
+                state.onFatalError(e);
             }
-            throw refused;
+            throw e;
         }
     }
 
     @Override
     public void flush() {
-        if (outbox.isCalling()) {
+        if (accumulator.isInCallback()) {
             throw new KafkaException("KafkaProducer.flush() invocation inside a callback is not permitted because it may lead to deadlock.");
         }
-        Questions.await(outbox.flush());
+        BlockingCalls.await(accumulator.flush());
     }
 
     @Override
     public List<PartitionInfo> partitionsFor(String topic) {
         checkOpen();
-        int count = awaitTopic(topic, null, () -> outbox.topic(topic).map(Topic::partitions).orElse(null));
+        int count = awaitTopic(topic, null, () -> accumulator.topic(topic).map(Topic::partitions).orElse(null));
         List<PartitionInfo> partitions = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             partitions.add(new PartitionInfo(topic, i, Node.noNode(), new Node[0], new Node[0]));
@@ -249,7 +249,7 @@ final class LogProducer implements Producer<byte[], byte[]> {
     /** Aborts an open transaction within the timeout. With a zero timeout, all pending calls fail immediately. */
     @Override
     public void close(Duration timeout) {
-        if (timeout.isZero() || closed || !state.isOpen() || outbox.isCalling()) {
+        if (timeout.isZero() || closed || !state.isInTransaction() || accumulator.isInCallback()) {
             end();
             return;
         }
@@ -257,7 +257,7 @@ final class LogProducer implements Producer<byte[], byte[]> {
         aborted.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).whenComplete((_, _) -> end());
         try {
             abortTransaction();
-        } catch (RuntimeException notAborted) {
+        } catch (RuntimeException e) {
             // The next producer with this transactional id aborts the transaction, or it times out.
         } finally {
             aborted.complete(null);
@@ -267,6 +267,6 @@ final class LogProducer implements Producer<byte[], byte[]> {
     private void end() {
         closed = true;
         writer.close();
-        outbox.close(new KafkaException("Producer is closed forcefully."));
+        accumulator.close(new KafkaException("Producer is closed forcefully."));
     }
 }

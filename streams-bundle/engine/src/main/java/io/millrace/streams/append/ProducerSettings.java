@@ -22,7 +22,7 @@ record ProducerSettings(String clientId, String transactionalId, Duration transa
                         Duration maxBlock, Duration deliveryTimeout, Compression compression) {
 
     static ProducerSettings of(Map<String, Object> config) {
-        Map<String, Object> values = parsed(config);
+        Map<String, Object> values = parse(config);
         String clientId = (String) values.get(ProducerConfig.CLIENT_ID_CONFIG);
         String transactionalId = (String) values.get(ProducerConfig.TRANSACTIONAL_ID_CONFIG);
         return new ProducerSettings(clientId.isEmpty() ? "producer-" + transactionalId : clientId, transactionalId,
@@ -35,19 +35,19 @@ record ProducerSettings(String clientId, String transactionalId, Duration transa
      * Returns whether the in-process producer supports the configuration. It must be transactional, with default
      * partitioning, no interceptors and no two-phase commit.
      */
-    static boolean areMet(Map<String, Object> config) {
-        Map<String, Object> values = parsed(config);
+    static boolean isSupported(Map<String, Object> config) {
+        Map<String, Object> values = parse(config);
         return values.get(ProducerConfig.TRANSACTIONAL_ID_CONFIG) != null && values.get(ProducerConfig.PARTITIONER_CLASS_CONFIG) == null
                 && ((List<?>) values.get(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG)).isEmpty()
                 && !(Boolean) values.get(ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG)
                 && !(Boolean) values.get(ProducerConfig.TRANSACTION_TWO_PHASE_COMMIT_ENABLE_CONFIG);
     }
 
-    private static Map<String, Object> parsed(Map<String, Object> config) {
-        Map<String, Object> whole = new HashMap<>(config);
-        whole.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
-        whole.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
-        return ProducerConfig.configDef().parse(whole);
+    private static Map<String, Object> parse(Map<String, Object> config) {
+        Map<String, Object> withSerializers = new HashMap<>(config);
+        withSerializers.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+        withSerializers.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
+        return ProducerConfig.configDef().parse(withSerializers);
     }
 
     private static Duration millis(Map<String, Object> values, String key) {

@@ -19,7 +19,7 @@ public final class Producers {
      * @param config    a Kafka producer configuration
      */
     public static Producer<byte[], byte[]> of(LocalLogs logs, String principal, Map<String, Object> config) {
-        if (ProducerSettings.areMet(config)) {
+        if (ProducerSettings.isSupported(config)) {
             ProducerSettings settings = ProducerSettings.of(config);
             Optional<LogWriter> writer = logs.writer(principal, settings.clientId(), settings.transactionalId());
             if (writer.isPresent()) {

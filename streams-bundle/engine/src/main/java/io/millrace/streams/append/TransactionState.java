@@ -13,14 +13,14 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /** The producer's transaction state machine. It allows the same transitions as KafkaProducer. Thread-safe. */
 final class TransactionState {
 
-    private enum Phase { NEW, READY, OPEN, ABORTABLE, BROKEN }
+    private enum Phase { UNINITIALIZED, READY, IN_TRANSACTION, ABORTABLE_ERROR, FATAL_ERROR }
 
     private final String transactionalId;
-    private Phase phase = Phase.NEW;
+    private Phase phase = Phase.UNINITIALIZED;
     private Producer producer;
     private RuntimeException failure;
     /** Whether the transaction coordinator may know of the open transaction. */
-    private boolean touched;
+    private boolean started;
     /** Whether the open transaction has a write and no error. This is the lock-free check for each record. */
     private volatile boolean writing;
 
@@ -28,8 +28,8 @@ final class TransactionState {
         this.transactionalId = transactionalId;
     }
 
-    synchronized void opened(Producer now) {
-        producer = now;
+    synchronized void onInitialized(Producer initialized) {
+        producer = initialized;
         phase = Phase.READY;
     }
 
@@ -37,57 +37,57 @@ final class TransactionState {
         return producer;
     }
 
-    synchronized boolean isNew() {
-        check();
-        return phase == Phase.NEW;
+    synchronized boolean isUninitialized() {
+        throwIfFailed();
+        return phase == Phase.UNINITIALIZED;
     }
 
-    synchronized boolean isOpen() {
-        return phase == Phase.OPEN || phase == Phase.ABORTABLE;
+    synchronized boolean isInTransaction() {
+        return phase == Phase.IN_TRANSACTION || phase == Phase.ABORTABLE_ERROR;
     }
 
     synchronized void begin() {
-        check();
-        expect(Phase.READY, "begin a transaction");
-        phase = Phase.OPEN;
+        throwIfFailed();
+        requirePhase(Phase.READY, "begin a transaction");
+        phase = Phase.IN_TRANSACTION;
     }
 
     /** Checks that a write is allowed, and marks the transaction as started. */
-    void touch() {
+    void beforeWrite() {
         if (!writing) {
-            firstTouch();
+            beforeFirstWrite();
         }
     }
 
-    private synchronized void firstTouch() {
-        check();
-        expect(Phase.OPEN, "write");
-        touched = true;
+    private synchronized void beforeFirstWrite() {
+        throwIfFailed();
+        requirePhase(Phase.IN_TRANSACTION, "write");
+        started = true;
         writing = true;
     }
 
     /** Checks that a commit is allowed, and returns whether it needs an EndTxn request. */
-    synchronized boolean commits() {
-        check();
-        expect(Phase.OPEN, "commit a transaction");
-        return touched;
+    synchronized boolean beginCommit() {
+        throwIfFailed();
+        requirePhase(Phase.IN_TRANSACTION, "commit a transaction");
+        return started;
     }
 
     /** Checks that an abort is allowed, and returns whether it needs an EndTxn request. */
-    synchronized boolean aborts() {
-        if (phase != Phase.ABORTABLE) {
-            check();
-            expect(Phase.OPEN, "abort a transaction");
+    synchronized boolean beginAbort() {
+        if (phase != Phase.ABORTABLE_ERROR) {
+            throwIfFailed();
+            requirePhase(Phase.IN_TRANSACTION, "abort a transaction");
         }
-        return touched;
+        return started;
     }
 
     /** @param next the producer id and epoch for the next transaction */
-    synchronized void ended(Producer next) {
+    synchronized void onCompleted(Producer next) {
         producer = next;
         phase = Phase.READY;
         failure = null;
-        touched = false;
+        started = false;
         writing = false;
     }
 
@@ -97,39 +97,39 @@ final class TransactionState {
     }
 
     /** Records an error. Depending on its type, the error is fatal or the open transaction must be aborted. */
-    synchronized void failed(RuntimeException why) {
-        if (why instanceof ClusterAuthorizationException || why instanceof TransactionalIdAuthorizationException || why instanceof ProducerFencedException
-                || why instanceof UnsupportedVersionException || why instanceof InvalidPidMappingException || why instanceof InvalidTxnStateException) {
-            broken(why);
-        } else if (phase == Phase.OPEN) {
-            phase = Phase.ABORTABLE;
-            failure = why;
+    synchronized void onError(RuntimeException error) {
+        if (error instanceof ClusterAuthorizationException || error instanceof TransactionalIdAuthorizationException || error instanceof ProducerFencedException
+                || error instanceof UnsupportedVersionException || error instanceof InvalidPidMappingException || error instanceof InvalidTxnStateException) {
+            onFatalError(error);
+        } else if (phase == Phase.IN_TRANSACTION) {
+            phase = Phase.ABORTABLE_ERROR;
+            failure = error;
             writing = false;
         }
     }
 
-    synchronized void broken(RuntimeException why) {
-        if (phase != Phase.BROKEN) {
-            phase = Phase.BROKEN;
-            failure = why;
+    synchronized void onFatalError(RuntimeException error) {
+        if (phase != Phase.FATAL_ERROR) {
+            phase = Phase.FATAL_ERROR;
+            failure = error;
             writing = false;
         }
     }
 
     /** @throws RuntimeException if the producer is in an error state */
-    private void check() {
-        if (phase != Phase.ABORTABLE && phase != Phase.BROKEN) {
+    private void throwIfFailed() {
+        if (phase != Phase.ABORTABLE_ERROR && phase != Phase.FATAL_ERROR) {
             return;
         }
-        String who = "Producer with transactionalId '" + transactionalId + "' and " + producer;
+        String description = "Producer with transactionalId '" + transactionalId + "' and " + producer;
         throw switch (failure) {
-            case ProducerFencedException _ -> new ProducerFencedException(who + " has been fenced by another producer with the same transactionalId");
-            case InvalidProducerEpochException _ -> new InvalidProducerEpochException(who + " attempted to produce with an old epoch");
+            case ProducerFencedException _ -> new ProducerFencedException(description + " has been fenced by another producer with the same transactionalId");
+            case InvalidProducerEpochException _ -> new InvalidProducerEpochException(description + " attempted to produce with an old epoch");
             default -> new KafkaException("Cannot execute transactional method because we are in an error state", failure);
         };
     }
 
-    private void expect(Phase expected, String action) {
+    private void requirePhase(Phase expected, String action) {
         if (phase != expected) {
             throw new IllegalStateException("cannot " + action + ": transactional id " + transactionalId + " is in state " + phase + ", expected " + expected);
         }

@@ -27,7 +27,7 @@ public final class Activator implements BundleActivator {
     private static final Logger LOG = LoggerFactory.getLogger(Activator.class);
 
     private Jobs jobs;
-    private ServiceTracker<Broker, ClusterWatch> brokers;
+    private ServiceTracker<Broker, ClusterWatcher> brokers;
 
     @Override
     public void start(BundleContext context) {
@@ -39,12 +39,12 @@ public final class Activator implements BundleActivator {
         JobFiles.read(files.given(), complaints::add).forEach(spec -> add(spec, true, complaints));
         JobFiles.read(files.made(), complaints::add).forEach(spec -> add(spec, false, complaints));
         complaints.forEach(complaint -> LOG.error("ignoring an invalid job file: {}", complaint));
-        MadeJobs made = new MadeJobs(jobs, files);
+        RestJobRegistry made = new RestJobRegistry(jobs, files);
 
         // The broker offers its logs and the cluster before it offers itself, which says "accepts connections".
         brokers = new ServiceTracker<>(context, Broker.class, null) {
             @Override
-            public ClusterWatch addingService(ServiceReference<Broker> reference) {
+            public ClusterWatcher addingService(ServiceReference<Broker> reference) {
                 ServiceReference<LocalLogs> logs = context.getServiceReference(LocalLogs.class);
                 ServiceReference<Cluster> nodes = context.getServiceReference(Cluster.class);
                 if (logs == null || nodes == null) {
@@ -53,16 +53,16 @@ public final class Activator implements BundleActivator {
                 }
                 Cluster cluster = context.getService(nodes);
                 Broker broker = context.getService(reference);
-                Placement placement = new Placement(cluster, broker::nodeId);
+                ShardPlacement placement = new ShardPlacement(cluster, broker::nodeId);
                 jobs.brokerArrived(broker, context.getService(logs), placement);
-                made.in(cluster);
-                return ClusterWatch.start(cluster, jobs, made, placement);
+                made.setCluster(cluster);
+                return ClusterWatcher.start(cluster, jobs, made, placement);
             }
 
             @Override
-            public void removedService(ServiceReference<Broker> reference, ClusterWatch watch) {
+            public void removedService(ServiceReference<Broker> reference, ClusterWatcher watch) {
                 watch.close();
-                made.in(null);
+                made.setCluster(null);
                 jobs.brokerLeft();
                 context.ungetService(reference);
             }
@@ -70,7 +70,7 @@ public final class Activator implements BundleActivator {
         brokers.open();
         context.registerService(PluginHost.class, jobs, null);
         context.registerService(MeterSource.class, new JobMeters(jobs), null);
-        context.registerService(HttpResource.class, new JobsOfAllNodes(new JobsResource(jobs, made, files.given()),
+        context.registerService(HttpResource.class, new ClusterJobsResource(new JobsResource(jobs, made, files.given()),
                 () -> Optional.ofNullable(context.getServiceReference(OtherNodes.class)).map(context::getService)), null);
         context.registerService(HealthCheck.class, () -> Stream.concat(jobs.findings().stream(), complaints.stream()
                 .map(complaint -> new HealthCheck.Finding("job file", "etc/jobs", HealthCheck.State.FAILED, complaint))).toList(), null);

@@ -11,20 +11,20 @@ import java.util.SortedMap;
 /** Merges the status that several nodes report for one job. Counters are summed and the worst state wins. */
 final class JobReport {
 
-    private static final List<String> SUMS = List.of("tasks", "restarts", "records", "records_per_second", "lag", "late_records", "dropped_records", "state_entries");
+    private static final List<String> SUMMED_FIELDS = List.of("tasks", "restarts", "records", "records_per_second", "lag", "late_records", "dropped_records", "state_entries");
 
     private JobReport() {}
 
     /** @param reports each node's report by node id; must not be empty */
-    static ObjectNode of(SortedMap<Integer, JsonNode> reports) {
-        ObjectNode all = reports.values().stream().min(Comparator.comparingInt(JobReport::rank)).orElseThrow().deepCopy();
-        reports.values().forEach(one -> one.properties().stream().filter(member -> !all.has(member.getKey())).forEach(member -> all.set(member.getKey(), member.getValue())));
-        SUMS.stream().filter(all::has).forEach(sum -> all.put(sum, reports.values().stream().mapToLong(one -> one.path(sum).asLong()).sum()));
+    static ObjectNode merge(SortedMap<Integer, JsonNode> reports) {
+        ObjectNode merged = reports.values().stream().min(Comparator.comparingInt(JobReport::rank)).orElseThrow().deepCopy();
+        reports.values().forEach(report -> report.properties().stream().filter(field -> !merged.has(field.getKey())).forEach(field -> merged.set(field.getKey(), field.getValue())));
+        SUMMED_FIELDS.stream().filter(merged::has).forEach(name -> merged.put(name, reports.values().stream().mapToLong(report -> report.path(name).asLong()).sum()));
         if (reports.size() > 1) {
-            ArrayNode nodes = all.putArray("nodes");
-            reports.forEach((id, one) -> nodes.addObject().put("id", id).put("state", state(one)).put("tasks", one.path("tasks").asInt()));
+            ArrayNode nodes = merged.putArray("nodes");
+            reports.forEach((id, report) -> nodes.addObject().put("id", id).put("state", state(report)).put("tasks", report.path("tasks").asInt()));
         }
-        return all;
+        return merged;
     }
 
     private static String state(JsonNode report) {

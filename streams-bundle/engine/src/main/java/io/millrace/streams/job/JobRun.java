@@ -6,7 +6,7 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.streams.checkpoint.UnfitStateException;
 import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.Flow;
-import io.millrace.streams.place.Share;
+import io.millrace.streams.place.Shard;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class JobRun extends Run {
     private final ClassLoader loader;
     private final Broker broker;
     private final LocalLogs logs;
-    private final Share share;
+    private final Shard share;
     private final boolean hasRivals;
     private final int threads;
     private final long commitMillis;
@@ -45,7 +45,7 @@ final class JobRun extends Run {
      * @param hasRivals see {@link JobStart}
      * @throws IllegalArgumentException if a configuration value of the engine's own is wrong
      */
-    JobRun(JobSpec spec, Definition definition, Flow flow, ClassLoader loader, Broker broker, LocalLogs logs, JobCounters counters, Share share,
+    JobRun(JobSpec spec, Definition definition, Flow flow, ClassLoader loader, Broker broker, LocalLogs logs, JobCounters counters, Shard share,
             boolean hasRivals) {
         super(spec, counters);
         this.definition = definition;
@@ -168,7 +168,7 @@ final class JobRun extends Run {
             made.stop();
         }
         if (made.awaitRestored() && !isStopping()) {
-            LOG.info("job {}{} is running: {} tasks on {} threads", spec.name(), share.isAll() ? "" : ", shard " + (share.number() + 1) + " of " + share.of() + ",", tasks,
+            LOG.info("job {}{} is running: {} tasks on {} threads", spec.name(), share.isAll() ? "" : ", shard " + (share.number() + 1) + " of " + share.count() + ",", tasks,
                     made.size());
             String notes = String.join("; ", made.ready().beginning().notes());
             if (!notes.isEmpty()) {

@@ -14,7 +14,7 @@ import io.millrace.streams.flow.InternalTopic;
 import io.millrace.streams.flow.Kept;
 import io.millrace.streams.flow.Layout;
 import io.millrace.streams.flow.Part;
-import io.millrace.streams.place.Share;
+import io.millrace.streams.place.Shard;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param share     which of its tasks these are
  * @param hasRivals whether the job may be, or have been, divided otherwise among nodes
  */
-record JobStart(String job, Flow flow, Share share, boolean hasRivals, JobTopics topics, LocalLogs logs, BooleanSupplier stopping) {
+record JobStart(String job, Flow flow, Shard share, boolean hasRivals, JobTopics topics, LocalLogs logs, BooleanSupplier stopping) {
 
     /**
      * @param layout    of the tasks
@@ -64,8 +64,8 @@ record JobStart(String job, Flow flow, Share share, boolean hasRivals, JobTopics
         Map<TopicPartition, OffsetAndMetadata> committed = admin.positions(job, isFirst || share.isAll() ? null : partitions(layout, seen));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         committed.forEach((partition, offset) -> offsets.put(partition, offset.offset()));
-        Beginning beginning = Beginning.of(job, inputs(layout, seen, kept.mayGrow() && !committed.isEmpty(), isFirst ? Share.ALL : share), checkpoint, offsets)
-                .only(partition -> share.has(partition.partition()));
+        Beginning beginning = Beginning.of(job, inputs(layout, seen, kept.mayGrow() && !committed.isEmpty(), isFirst ? Shard.ALL : share), checkpoint, offsets)
+                .only(partition -> share.contains(partition.partition()));
         Map<TopicPartition, String> metadata = new HashMap<>();
         beginning.positions().forEach((partition, offset) -> {
             OffsetAndMetadata there = committed.get(partition);
@@ -111,19 +111,19 @@ record JobStart(String job, Flow flow, Share share, boolean hasRivals, JobTopics
         for (int i = 0; i < flow.parts().size(); i++) {
             int tasks = layout.tasks().get(i);
             for (String topic : flow.parts().get(i).sources()) {
-                IntStream.range(0, Math.min(tasks, seen.partitions(topic))).filter(share::has).forEach(own -> partitions.add(new TopicPartition(topic, own)));
+                IntStream.range(0, Math.min(tasks, seen.partitions(topic))).filter(share::contains).forEach(own -> partitions.add(new TopicPartition(topic, own)));
             }
         }
         return partitions;
     }
 
     /** @param positioned whether partitions without a position were never read, as others have one */
-    private List<Beginning.Input> inputs(Layout layout, Topics seen, boolean positioned, Share looked) {
+    private List<Beginning.Input> inputs(Layout layout, Topics seen, boolean positioned, Shard looked) {
         List<Beginning.Input> inputs = new ArrayList<>();
         List<Part> parts = flow.parts();
         for (int i = 0; i < parts.size(); i++) {
             for (int partition = 0; partition < layout.tasks().get(i); partition++) {
-                if (!looked.has(partition)) {
+                if (!looked.contains(partition)) {
                     continue;
                 }
                 int own = partition;

@@ -9,7 +9,7 @@ import io.millrace.api.plugin.PluginException;
 import io.millrace.api.plugin.PluginHost;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.StreamJob;
-import io.millrace.streams.job.Placement.Part;
+import io.millrace.streams.job.ShardPlacement.Mode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.IdentityHashMap;
@@ -35,19 +35,19 @@ final class Jobs implements PluginHost, HealthCheck {
     private final Map<Plugin, Map<String, String>> plugins = new IdentityHashMap<>();
     private final List<ProgramHost> hosts;
     /** Null as long as there is no broker, as the placement is. */
-    private RunMaker maker;
-    private Placement placement;
-    private Part part = Part.NOTHING;
+    private RunFactory maker;
+    private ShardPlacement placement;
+    private Mode part = Mode.NONE;
 
     /** @param hosts of programs that are written for other engines */
     Jobs(List<ProgramHost> hosts) {
         this.hosts = hosts;
     }
 
-    synchronized void brokerArrived(Broker arrived, LocalLogs local, Placement places) {
+    synchronized void brokerArrived(Broker arrived, LocalLogs local, ShardPlacement places) {
         placement = places;
-        maker = new RunMaker(hosts, arrived, local, places);
-        part = places.part(Part.NOTHING);
+        maker = new RunFactory(hosts, arrived, local, places);
+        part = places.mode(Mode.NONE);
         jobs.values().forEach(this::startIfPossible);
     }
 
@@ -56,18 +56,18 @@ final class Jobs implements PluginHost, HealthCheck {
         if (maker == null) {
             return;
         }
-        Part now = placement.part(part);
+        Mode now = placement.mode(part);
         if (now == part) {
             jobs.values().stream().map(Job::run).filter(Objects::nonNull).forEach(Run::placesChanged);
             return;
         }
         LOG.info(switch (now) {
-            case NOTHING -> "stopping jobs on this node: " + placement.elsewhere();
-            case ALL -> "all jobs now run on this node";
-            case SHARES -> "jobs are now distributed across the cluster's nodes";
+            case NONE -> "stopping jobs on this node: " + placement.idleReason();
+            case STANDALONE -> "all jobs now run on this node";
+            case SHARDED -> "jobs are now distributed across the cluster's nodes";
         });
         part = now;
-        if (now == Part.NOTHING) {
+        if (now == Mode.NONE) {
             jobs.values().stream().map(Job::run).filter(Objects::nonNull).forEach(Run::abandon);
         }
         endSoon(jobs.values());
@@ -80,7 +80,7 @@ final class Jobs implements PluginHost, HealthCheck {
     synchronized void brokerLeft() {
         maker = null;
         placement = null;
-        part = Part.NOTHING;
+        part = Mode.NONE;
         endSoon(jobs.values());
         for (Job job : jobs.values()) {
             halt(job, "waits for the broker");
@@ -127,8 +127,8 @@ final class Jobs implements PluginHost, HealthCheck {
             job.idle(JobState.WAITING, "waits for the broker");
             return;
         }
-        if (part == Part.NOTHING) {
-            job.idle(JobState.ELSEWHERE, placement.elsewhere());
+        if (part == Mode.NONE) {
+            job.idle(JobState.ELSEWHERE, placement.idleReason());
             return;
         }
         Plugin plugin = provider(job.spec().job());
@@ -137,7 +137,7 @@ final class Jobs implements PluginHost, HealthCheck {
             return;
         }
         try {
-            Run run = maker.make(job, plugin, plugins.get(plugin), part);
+            Run run = maker.create(job, plugin, plugins.get(plugin), part);
             run.start();
             job.runs(run, plugin);
         } catch (PluginException e) {
@@ -235,7 +235,7 @@ final class Jobs implements PluginHost, HealthCheck {
             endSoon(moving);
             for (Job job : moving) {
                 halt(job, "switching to version " + candidate.version() + " of its plugin");
-                Run run = maker.make(job, candidate, plugins.get(candidate), part);
+                Run run = maker.create(job, candidate, plugins.get(candidate), part);
                 job.runs(run, candidate);
                 run.start();
             }

@@ -19,11 +19,11 @@ final class JobsResource {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private final Jobs jobs;
-    private final MadeJobs made;
+    private final RestJobRegistry made;
     private final Path given;
 
     /** @param given folder of the files that ask for the other jobs */
-    JobsResource(Jobs jobs, MadeJobs made, Path given) {
+    JobsResource(Jobs jobs, RestJobRegistry made, Path given) {
         this.jobs = jobs;
         this.made = made;
         this.given = given;

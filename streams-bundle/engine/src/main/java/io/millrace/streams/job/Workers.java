@@ -56,7 +56,7 @@ final class Workers implements AutoCloseable {
                 transactions.add(new Transactions(start.logs(), client, start.job(), start.share().transactionalId(start.job(), i), pace.transactionMillis()));
             }
             if (start.hasRivals()) {
-                topics.fence(id -> start.share().isRival(start.job(), id));
+                topics.fence(id -> start.share().conflictsWith(start.job(), id));
             }
             // Only now, as the transactions have fenced the earlier instance.
             JobStart.Ready ready = start.prepare(topics, transactions.getFirst());
@@ -67,7 +67,7 @@ final class Workers implements AutoCloseable {
             int count = 0;
             for (int i = 0; i < parts.size(); i++) {
                 for (int partition = 0; partition < ready.layout().tasks().get(i); partition++) {
-                    if (!start.share().has(partition)) {
+                    if (!start.share().contains(partition)) {
                         continue;
                     }
                     // By partition, so that the heavy sub-topology's tasks spread.

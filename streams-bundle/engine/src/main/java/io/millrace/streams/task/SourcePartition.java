@@ -13,24 +13,24 @@ import org.apache.kafka.common.utils.Utils;
 /** An input partition of a DSL job. It deserializes records and passes them to a chain of steps. */
 final class SourcePartition extends InputPartition {
 
-    private final Serde<Object> key;
-    private final Serde<Object> value;
+    private final Serde<Object> keySerde;
+    private final Serde<Object> valueSerde;
     private final TimestampExtractor extractor;
     private final boolean table;
-    private final Step first;
+    private final Step firstStep;
     private final Counters counters;
     private long partitionTime = -1;
     private Object headKey;
     private Object headValue;
 
-    SourcePartition(String topic, int partition, Serde<Object> key, Serde<Object> value, TimestampExtractor extractor, boolean table, Step first,
+    SourcePartition(String topic, int partition, Serde<Object> keySerde, Serde<Object> valueSerde, TimestampExtractor extractor, boolean table, Step firstStep,
             Counters counters) {
         super(topic, partition);
-        this.key = key;
-        this.value = value;
+        this.keySerde = keySerde;
+        this.valueSerde = valueSerde;
         this.extractor = extractor;
         this.table = table;
-        this.first = first;
+        this.firstStep = firstStep;
         this.counters = counters;
     }
 
@@ -40,9 +40,9 @@ final class SourcePartition extends InputPartition {
 
     @Override
     protected long decode(Record record) {
-        headKey = record.hasKey() ? key.deserializer().deserialize(topic(), Utils.toArray(record.key())) : null;
-        headValue = record.hasValue() ? value.deserializer().deserialize(topic(), Utils.toArray(record.value())) : null;
-        long timestamp = extractor == null ? record.timestamp() : extractor.extract(asConsumed(record), partitionTime);
+        headKey = record.hasKey() ? keySerde.deserializer().deserialize(topic(), Utils.toArray(record.key())) : null;
+        headValue = record.hasValue() ? valueSerde.deserializer().deserialize(topic(), Utils.toArray(record.value())) : null;
+        long timestamp = extractor == null ? record.timestamp() : extractor.extract(toConsumerRecord(record), partitionTime);
         if (timestamp < 0) {
             counters.dropped++;
         }
@@ -52,13 +52,13 @@ final class SourcePartition extends InputPartition {
 
     @Override
     protected void process(long offset, long timestamp) {
-        first.process(headKey, headValue, timestamp);
+        firstStep.process(headKey, headValue, timestamp);
         counters.processed++;
         headKey = null;
         headValue = null;
     }
 
-    private ConsumerRecord<Object, Object> asConsumed(Record record) {
+    private ConsumerRecord<Object, Object> toConsumerRecord(Record record) {
         return new ConsumerRecord<>(topic(), partition(), record.offset(), record.timestamp(), TimestampType.CREATE_TIME, record.keySize(),
                 record.valueSize(), headKey, headValue, new RecordHeaders(record.headers()), Optional.empty());
     }

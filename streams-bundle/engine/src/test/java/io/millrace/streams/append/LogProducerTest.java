@@ -51,12 +51,12 @@ class LogProducerTest {
     private static final TopicPartition OUT = new TopicPartition("out", 0);
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private RunningBroker broker;
 
     @BeforeEach
     void start() throws Exception {
-        broker = new RunningBroker(folder);
+        broker = new RunningBroker(directory);
         broker.createTopic("out", 1, Map.of());
     }
 
@@ -66,9 +66,9 @@ class LogProducerTest {
     }
 
     private Producer<byte[], byte[]> producer(String id, String... settings) {
-        Map<String, Object> all = broker.client(settings);
-        all.put("transactional.id", id);
-        Producer<byte[], byte[]> producer = Producers.of(broker.logs(), "Job:test", all);
+        Map<String, Object> config = broker.client(settings);
+        config.put("transactional.id", id);
+        Producer<byte[], byte[]> producer = Producers.of(broker.logs(), "Job:test", config);
         assertThat(producer).isInstanceOf(LogProducer.class);
         producer.initTransactions();
         return producer;
@@ -96,7 +96,7 @@ class LogProducerTest {
     }
 
     @Test
-    void readersOfCommittedRecordsSeeWhatWasCommittedAndNothingThatWasAborted() throws Exception {
+    void readCommittedConsumersSeeCommittedRecordsButNotAbortedOnes() throws Exception {
         try (Producer<byte[], byte[]> producer = producer("one")) {
             producer.beginTransaction();
             Future<RecordMetadata> first = producer.send(record("a"));
@@ -115,7 +115,7 @@ class LogProducerTest {
     }
 
     @Test
-    void aProducerWithTheSameIdFencesTheOneBeforeAndEndsItsTransaction() throws Exception {
+    void aProducerWithTheSameIdFencesThePreviousOneAndAbortsItsTransaction() throws Exception {
         Producer<byte[], byte[]> before = producer("one");
         before.beginTransaction();
         before.send(record("lost")).get();
@@ -149,7 +149,7 @@ class LogProducerTest {
     }
 
     @Test
-    void whatACrashLeavesOpenIsAbortedByTheNextProducer() throws Exception {
+    void theNextProducerAbortsATransactionLeftOpenByACrash() throws Exception {
         Producer<byte[], byte[]> crashed = producer("one");
         crashed.beginTransaction();
         crashed.send(record("lost")).get();
@@ -161,10 +161,10 @@ class LogProducerTest {
             next.commitTransaction();
         }
         assertThat(committed(1)).containsExactly("new");
-        assertThat(position("readers")).isNull();
+        assertThat(committedOffset("readers")).isNull();
     }
 
-    private OffsetAndMetadata position(String group) {
+    private OffsetAndMetadata committedOffset(String group) {
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(broker.client("group.id", group), new StringDeserializer(), new StringDeserializer())) {
             return consumer.committed(Set.of(OUT)).get(OUT);
         }
@@ -179,12 +179,12 @@ class LogProducerTest {
             producer.beginTransaction();
             producer.sendOffsetsToTransaction(Map.of(OUT, new OffsetAndMetadata(5)), new ConsumerGroupMetadata("readers"));
             producer.abortTransaction();
-            assertThat(position("readers")).isEqualTo(new OffsetAndMetadata(3, "three"));
+            assertThat(committedOffset("readers")).isEqualTo(new OffsetAndMetadata(3, "three"));
         }
     }
 
     @Test
-    void offsetsOfAMemberThatIsNotInTheGroupAreRefusedAndTheTransactionCanBeAborted() {
+    void offsetsOfAnUnknownMemberAreRejectedAndTheTransactionCanBeAborted() {
         try (Producer<byte[], byte[]> producer = producer("one")) {
             producer.beginTransaction();
             producer.send(record("lost"));
@@ -200,14 +200,14 @@ class LogProducerTest {
     }
 
     @Test
-    void aRecordThatIsTooLargeIsRefusedAndTheTransactionWithIt() throws Exception {
+    void anOversizedRecordIsRejectedAndFailsTheTransaction() throws Exception {
         broker.createTopic("narrow", 1, Map.of("max.message.bytes", "1000"));
-        List<Exception> told = new ArrayList<>();
+        List<Exception> callbackErrors = new ArrayList<>();
         try (Producer<byte[], byte[]> producer = producer("one", "max.request.size", "5000")) {
             producer.beginTransaction();
-            Future<RecordMetadata> refused = producer.send(new ProducerRecord<>("out", new byte[5000]), (_, failure) -> told.add(failure));
-            assertThatThrownBy(refused::get).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(RecordTooLargeException.class);
-            assertThat(told).singleElement().isInstanceOf(RecordTooLargeException.class);
+            Future<RecordMetadata> rejected = producer.send(new ProducerRecord<>("out", new byte[5000]), (_, failure) -> callbackErrors.add(failure));
+            assertThatThrownBy(rejected::get).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(RecordTooLargeException.class);
+            assertThat(callbackErrors).singleElement().isInstanceOf(RecordTooLargeException.class);
             assertThatThrownBy(producer::commitTransaction).hasCauseInstanceOf(RecordTooLargeException.class);
             producer.abortTransaction();
 
@@ -226,7 +226,7 @@ class LogProducerTest {
     }
 
     @Test
-    void aTopicThatDoesNotExistIsCreatedIfThatIsWhatAskingForItDoes() throws Exception {
+    void aMissingTopicIsCreatedOnlyIfAutoCreationIsEnabled() throws Exception {
         try (Producer<byte[], byte[]> producer = producer("one", "max.block.ms", "2000")) {
             producer.beginTransaction();
             assertThat(producer.send(new ProducerRecord<>("made", new byte[1])).get().offset()).isZero();
@@ -237,7 +237,7 @@ class LogProducerTest {
             producer.abortTransaction();
         }
         stop();
-        broker = new RunningBroker(folder, "auto.create.topics.enable", "false");
+        broker = new RunningBroker(directory, "auto.create.topics.enable", "false");
         try (Producer<byte[], byte[]> producer = producer("one", "max.block.ms", "2000")) {
             producer.beginTransaction();
             assertThatThrownBy(producer.send(new ProducerRecord<>("absent", new byte[1]))::get).hasCauseInstanceOf(TimeoutException.class)
@@ -247,18 +247,18 @@ class LogProducerTest {
     }
 
     @Test
-    void recordsThatAreDroppedTellTheirCallbacks() {
-        List<Exception> told = new ArrayList<>();
+    void anAbortFailsTheCallbacksOfUnsentRecords() {
+        List<Exception> callbackErrors = new ArrayList<>();
         try (Producer<byte[], byte[]> producer = producer("one", "linger.ms", "100000", "delivery.timeout.ms", "200000")) {
             producer.beginTransaction();
-            producer.send(record("dropped"), (_, failure) -> told.add(failure));
+            producer.send(record("dropped"), (_, failure) -> callbackErrors.add(failure));
             producer.abortTransaction();
-            assertThat(told).singleElement().isInstanceOf(TransactionAbortedException.class);
+            assertThat(callbackErrors).singleElement().isInstanceOf(TransactionAbortedException.class);
         }
     }
 
     @Test
-    void anAbandonedProducerLetsNobodyWait() throws Exception {
+    void aForcedCloseFailsPendingSends() throws Exception {
         Producer<byte[], byte[]> producer = producer("one", "linger.ms", "100000", "delivery.timeout.ms", "200000");
         producer.beginTransaction();
         Future<RecordMetadata> waiting = producer.send(record("never"));
@@ -268,7 +268,7 @@ class LogProducerTest {
     }
 
     @Test
-    void recordsAndWhatIsToldOfThemAreAsWithKafkasProducer() throws Exception {
+    void recordsAndTheirMetadataMatchThoseOfKafkaProducer() throws Exception {
         long seed = Seed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
@@ -286,8 +286,8 @@ class LogProducerTest {
                     byte[] key = new byte[random.nextInt(10)];
                     random.nextBytes(key);
                     byte[] value = random.nextInt(10) == 0 ? null : new byte[random.nextInt(300)];
-                    producer.send(new ProducerRecord<>("ours", null, 1_000L + i, key, value, List.of(new RecordHeader("number", new byte[] {(byte) i}))), told(ours));
-                    kafka.send(new ProducerRecord<>("theirs", null, 1_000L + i, key, value, List.of(new RecordHeader("number", new byte[] {(byte) i}))), told(theirs));
+                    producer.send(new ProducerRecord<>("ours", null, 1_000L + i, key, value, List.of(new RecordHeader("number", new byte[] {(byte) i}))), recordingCallback(ours));
+                    kafka.send(new ProducerRecord<>("theirs", null, 1_000L + i, key, value, List.of(new RecordHeader("number", new byte[] {(byte) i}))), recordingCallback(theirs));
                 }
                 producer.commitTransaction();
                 kafka.commitTransaction();
@@ -301,7 +301,7 @@ class LogProducerTest {
         }
     }
 
-    private static Callback told(List<String> lines) {
+    private static Callback recordingCallback(List<String> lines) {
         return (metadata, failure) -> lines.add(metadata.partition() + " " + metadata.offset() + " " + metadata.timestamp() + " " + metadata.serializedKeySize() + " "
                 + metadata.serializedValueSize() + " " + failure);
     }

@@ -22,10 +22,10 @@ public final class RunningBroker implements AutoCloseable {
     private static final Path KAFKA = Path.of("target", "broker", "kafka-clients.jar");
 
     /** Loads the broker's and Kafka's classes itself instead of delegating to its parent. */
-    private static final class Home extends URLClassLoader {
+    private static final class ChildFirstLoader extends URLClassLoader {
 
-        Home(URL... home) {
-            super(home, RunningBroker.class.getClassLoader());
+        ChildFirstLoader(URL... urls) {
+            super(urls, RunningBroker.class.getClassLoader());
         }
 
         @Override
@@ -49,22 +49,22 @@ public final class RunningBroker implements AutoCloseable {
     private final Broker broker;
     private final LocalLogs logs;
 
-    public RunningBroker(Path folder, String... settings) throws ReflectiveOperationException, IOException {
-        Map<String, String> given = new HashMap<>(Map.of("listen", "127.0.0.1:0"));
+    public RunningBroker(Path directory, String... settings) throws ReflectiveOperationException, IOException {
+        Map<String, String> brokerSettings = new HashMap<>(Map.of("listen", "127.0.0.1:0"));
         for (int i = 0; i < settings.length; i += 2) {
-            given.put(settings[i], settings[i + 1]);
+            brokerSettings.put(settings[i], settings[i + 1]);
         }
-        ClassLoader home = new Home(moduleOf("BrokerServer"), moduleOf("log.LogStore"), moduleOf("quorum.Quorum"), KAFKA.toUri().toURL());
-        Class<?> config = home.loadClass("io.millrace.broker.BrokerConfig");
-        Class<?> server = home.loadClass("io.millrace.broker.BrokerServer");
+        ClassLoader loader = new ChildFirstLoader(moduleOf("BrokerServer"), moduleOf("log.LogStore"), moduleOf("quorum.Quorum"), KAFKA.toUri().toURL());
+        Class<?> config = loader.loadClass("io.millrace.broker.BrokerConfig");
+        Class<?> server = loader.loadClass("io.millrace.broker.BrokerServer");
         Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(home);
+        ClassLoader previousLoader = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
         try {
-            broker = (Broker) server.getMethod("start", config).invoke(null, config.getMethod("with", Path.class, Map.class).invoke(null, folder, given));
+            broker = (Broker) server.getMethod("start", config).invoke(null, config.getMethod("with", Path.class, Map.class).invoke(null, directory, brokerSettings));
             logs = (LocalLogs) server.getMethod("localLogs").invoke(broker);
         } finally {
-            thread.setContextClassLoader(before);
+            thread.setContextClassLoader(previousLoader);
         }
     }
 

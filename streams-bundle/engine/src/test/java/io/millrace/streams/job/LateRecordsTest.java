@@ -14,7 +14,7 @@ import io.millrace.streams.Produced;
 import io.millrace.streams.StreamsBuilder;
 import io.millrace.streams.TimeWindows;
 import io.millrace.streams.append.RunningBroker;
-import io.millrace.streams.place.Share;
+import io.millrace.streams.place.Shard;
 import io.millrace.streams.plan.PlanBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,12 +72,12 @@ class LateRecordsTest {
             JobSpec spec = new JobSpec("counting", "lambda", Map.of("commit.interval.ms", "10"));
             Definition.Planned definition =
                     new Definition.Planned(PlanBuilder.of(new LambdaJob(LateRecordsTest::countPerMinute), spec.config()));
-            PlannedFlow flow = new PlannedFlow(spec.name(), definition.plan());
+            DslFlow flow = new DslFlow(spec.name(), definition.plan());
             JobCounters counters = new JobCounters();
-            SpreadRun run = new SpreadRun(spec, counters, definition, flow, broker.logs(),
-                    () -> Optional.of(Set.of(Share.ALL)),
-                    share -> new JobRun(spec, definition, flow, getClass().getClassLoader(), broker.broker(),
-                            broker.logs(), counters, share, true));
+            ShardedRun run = new ShardedRun(spec, counters, definition, flow, broker.logs(),
+                    () -> Optional.of(Set.of(Shard.ALL)),
+                    shard -> new JobRun(spec, definition, flow, getClass().getClassLoader(), broker.broker(),
+                            broker.logs(), counters, shard, true));
             run.start();
             try {
                 assertThat(warnings.take()).startsWith("WARN job counting has dropped 1 late records");

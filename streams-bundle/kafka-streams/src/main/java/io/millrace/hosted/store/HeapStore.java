@@ -6,13 +6,13 @@ import org.apache.kafka.streams.processor.StateStore;
 public interface HeapStore extends StateStore {
 
     /** Writes the changes since the last call to the changelog. Call it after all caches have been flushed. */
-    void writeChanges();
+    void writeChangelog();
 
     /** Forwards each update immediately. Call it before the first update if the cache size is 0. */
-    void sendAtOnce();
+    void enableImmediateForwarding();
 
     /** Disables the changelog. Call it before the first update if the store has none or is fed from it. */
-    void logNothing();
+    void disableLogging();
 
     long entries();
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 final class GlobalTables implements AutoCloseable {
 
     /** Restore progress is not reported. */
-    private static final StateRestoreListener SILENT = new StateRestoreListener() {
+    private static final StateRestoreListener NO_OP_LISTENER = new StateRestoreListener() {
         @Override
         public void onRestoreStart(TopicPartition partition, String store, long start, long end) {
             // Not reported.
@@ -43,13 +43,13 @@ final class GlobalTables implements AutoCloseable {
     }
 
     /** Starts the thread, and blocks until the global stores have caught up with their topics. */
-    static GlobalTables read(String job, ProcessorTopology topology, StreamsConfig config, StreamsMetricsImpl metrics) {
+    static GlobalTables start(String job, ProcessorTopology topology, StreamsConfig config, StreamsMetricsImpl metrics) {
         StateDirectory directory = new StateDirectory(config, Time.SYSTEM, topology.hasPersistentGlobalStore(), false);
         // Also locks the state directory.
         directory.initializeProcessId();
         AtomicReference<Throwable> failure = new AtomicReference<>();
         GlobalStreamThread thread = new GlobalStreamThread(topology, config, new DefaultKafkaClientSupplier().getGlobalConsumer(config.getGlobalConsumerConfigs(job)),
-                directory, 0, metrics, Time.SYSTEM, job + "-global", SILENT, e -> failure.compareAndSet(null, e));
+                directory, 0, metrics, Time.SYSTEM, job + "-global", NO_OP_LISTENER, e -> failure.compareAndSet(null, e));
         GlobalTables tables = new GlobalTables(thread, directory, failure);
         try {
             thread.start();

@@ -34,10 +34,10 @@ public final class PatternSources {
      */
     public static InternalTopologyBuilder match(InternalTopologyBuilder topology, Set<String> topics) {
         Nodes.subscribe(topology, topics);
-        Map<String, List<String>> read = secret(topology, "nodeToSourceTopics");
+        Map<String, List<String>> sourceTopics = readField(topology, "nodeToSourceTopics");
         patterns(topology).forEach((source, pattern) -> {
-            if (read.getOrDefault(source, List.of()).isEmpty()) {
-                read.put(source, List.of(pattern.pattern()));
+            if (sourceTopics.getOrDefault(source, List.of()).isEmpty()) {
+                sourceTopics.put(source, List.of(pattern.pattern()));
             }
         });
         return topology;
@@ -62,46 +62,46 @@ public final class PatternSources {
      * @param topology   the topology, subscribed to the existing topics
      * @param partitions returns a topic's partition count, or empty if the topic does not exist
      */
-    public static Optional<String> lacks(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
+    public static Optional<String> waitReason(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions) {
         Collection<TopicsInfo> parts = topology.subtopologyToTopicsInfo().values();
         Set<String> sizedByInputs = new HashSet<>();
         parts.forEach(part -> part.repartitionSourceTopics.values().stream().filter(topic -> topic.numberOfPartitions().isEmpty()).map(InternalTopicConfig::name)
                 .forEach(sizedByInputs::add));
-        Set<String> idle = new TreeSet<>();
+        Set<String> unmatched = new TreeSet<>();
         boolean isNeeded = false;
         boolean isAnyRead = false;
         for (TopicsInfo part : parts) {
             if (part.repartitionSourceTopics.isEmpty() && part.sourceTopics.stream().allMatch(topic -> partitions.apply(topic).isEmpty())) {
-                idle.addAll(part.sourceTopics);
+                unmatched.addAll(part.sourceTopics);
                 isNeeded |= !Collections.disjoint(part.sinkTopics, sizedByInputs);
             } else {
                 isAnyRead |= part.sourceTopics.size() > part.repartitionSourceTopics.size();
             }
         }
-        return idle.isEmpty() || isAnyRead && !isNeeded ? Optional.empty() : Optional.of("waits for a topic that matches " + String.join(" or ", idle));
+        return unmatched.isEmpty() || isAnyRead && !isNeeded ? Optional.empty() : Optional.of("waits for a topic that matches " + String.join(" or ", unmatched));
     }
 
     /** Returns the patterns whose offset reset strategy is neither earliest nor latest. */
-    public static List<String> withOtherBeginnings(InternalTopologyBuilder topology) {
+    public static List<String> withUnsupportedResetStrategy(InternalTopologyBuilder topology) {
         List<String> found = new ArrayList<>();
-        PatternSources.<Set<Pattern>>secret(topology, "noneResetPatterns").forEach(pattern -> found.add(pattern.pattern()));
-        PatternSources.<Map<Pattern, ?>>secret(topology, "durationResetPatterns").keySet().forEach(pattern -> found.add(pattern.pattern()));
+        PatternSources.<Set<Pattern>>readField(topology, "noneResetPatterns").forEach(pattern -> found.add(pattern.pattern()));
+        PatternSources.<Map<Pattern, ?>>readField(topology, "durationResetPatterns").keySet().forEach(pattern -> found.add(pattern.pattern()));
         return found;
     }
 
     /** Returns the patterns by source node name. */
     private static Map<String, Pattern> patterns(InternalTopologyBuilder topology) {
-        return secret(topology, "nodeToSourcePatterns");
+        return readField(topology, "nodeToSourcePatterns");
     }
 
     @SuppressWarnings("unchecked")
-    private static <T> T secret(InternalTopologyBuilder topology, String name) {
+    private static <T> T readField(InternalTopologyBuilder topology, String name) {
         try {
             Field field = InternalTopologyBuilder.class.getDeclaredField(name);
             field.setAccessible(true);
             return (T) field.get(topology);
-        } catch (ReflectiveOperationException changed) {
-            throw new IllegalStateException("unsupported version of Kafka Streams: cannot read InternalTopologyBuilder." + name, changed);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("unsupported version of Kafka Streams: cannot read InternalTopologyBuilder." + name, e);
         }
     }
 }

@@ -29,12 +29,12 @@ final class RepartitionCounts {
      * @return all repartition topics by name, with their partition counts set
      * @throws IllegalArgumentException if a count cannot be determined
      */
-    static Map<String, InternalTopicConfig> settle(List<TopicsInfo> parts, Collection<Set<String>> together, ToIntFunction<String> partitions) {
+    static Map<String, InternalTopicConfig> compute(List<TopicsInfo> parts, Collection<Set<String>> copartitionGroups, ToIntFunction<String> partitions) {
         Map<String, InternalTopicConfig> repartition = new TreeMap<>();
         parts.forEach(part -> repartition.putAll(part.repartitionSourceTopics));
-        boolean found = true;
-        while (found) {
-            found = false;
+        boolean progress = true;
+        while (progress) {
+            progress = false;
             // Iterate in the same order as Kafka Streams, because the order matters when topics feed each other.
             for (TopicsInfo part : parts) {
                 for (String name : part.repartitionSourceTopics.keySet()) {
@@ -42,7 +42,7 @@ final class RepartitionCounts {
                     if (topic.numberOfPartitions().isEmpty()) {
                         Optional<Integer> count = count(name, parts, repartition, partitions);
                         count.ifPresent(topic::setNumberOfPartitions);
-                        found |= count.isPresent();
+                        progress |= count.isPresent();
                     }
                 }
             }
@@ -53,33 +53,33 @@ final class RepartitionCounts {
             }
         }
         Cluster counts = cluster(parts, repartition, partitions);
-        together.forEach(group -> new CopartitionedTopicsEnforcer("").enforce(group, repartition, counts));
+        copartitionGroups.forEach(group -> new CopartitionedTopicsEnforcer("").enforce(group, repartition, counts));
         return repartition;
     }
 
     /** Returns the highest known partition count among the topic's inputs, or empty if none is known yet. */
     private static Optional<Integer> count(String topic, List<TopicsInfo> parts, Map<String, InternalTopicConfig> repartition, ToIntFunction<String> partitions) {
-        int widest = 0;
+        int maxPartitions = 0;
         for (TopicsInfo writer : parts) {
             if (writer.sinkTopics.contains(topic)) {
                 for (String input : writer.sourceTopics) {
-                    widest = Math.max(widest, repartition.containsKey(input) ? repartition.get(input).numberOfPartitions().orElse(0) : partitions.applyAsInt(input));
+                    maxPartitions = Math.max(maxPartitions, repartition.containsKey(input) ? repartition.get(input).numberOfPartitions().orElse(0) : partitions.applyAsInt(input));
                 }
             }
         }
-        return widest == 0 ? Optional.empty() : Optional.of(widest);
+        return maxPartitions == 0 ? Optional.empty() : Optional.of(maxPartitions);
     }
 
     private static Cluster cluster(List<TopicsInfo> parts, Map<String, InternalTopicConfig> repartition, ToIntFunction<String> partitions) {
-        Map<String, List<PartitionInfo>> found = new HashMap<>();
-        Node[] nobody = {};
+        Map<String, List<PartitionInfo>> progress = new HashMap<>();
+        Node[] noNodes = {};
         for (TopicsInfo part : parts) {
             for (String topic : part.sourceTopics) {
                 if (!repartition.containsKey(topic)) {
-                    found.put(topic, IntStream.range(0, partitions.applyAsInt(topic)).mapToObj(i -> new PartitionInfo(topic, i, null, nobody, nobody)).toList());
+                    progress.put(topic, IntStream.range(0, partitions.applyAsInt(topic)).mapToObj(i -> new PartitionInfo(topic, i, null, noNodes, noNodes)).toList());
                 }
             }
         }
-        return new Cluster(null, List.of(), found.values().stream().flatMap(List::stream).toList(), Set.of(), Set.of());
+        return new Cluster(null, List.of(), progress.values().stream().flatMap(List::stream).toList(), Set.of(), Set.of());
     }
 }

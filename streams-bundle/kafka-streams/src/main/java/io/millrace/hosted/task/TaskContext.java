@@ -32,15 +32,15 @@ import org.apache.kafka.streams.state.internals.ThreadCache.DirtyEntryFlushListe
 final class TaskContext extends AbstractProcessorContext<Object, Object> implements RecordCollector.Supplier {
 
     private final TaskStores stores;
-    private final Collector collector;
-    private final Schedule schedule;
-    private boolean wantsCommit;
+    private final TaskRecordCollector collector;
+    private final PunctuationScheduler scheduler;
+    private boolean commitRequested;
 
-    TaskContext(TaskId id, StreamsConfig config, StreamsMetricsImpl metrics, ThreadCache cache, TaskStores stores, Collector collector, Schedule schedule) {
+    TaskContext(TaskId id, StreamsConfig config, StreamsMetricsImpl metrics, ThreadCache cache, TaskStores stores, TaskRecordCollector collector, PunctuationScheduler scheduler) {
         super(id, config, metrics, cache);
         this.stores = stores;
         this.collector = collector;
-        this.schedule = schedule;
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -98,31 +98,31 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
 
     @Override
     public <K, V> void forward(Record<K, V> record, String child) {
-        ProcessorNode<?, ?, ?, ?> from = currentNode;
-        if (from == null) {
+        ProcessorNode<?, ?, ?, ?> parent = currentNode;
+        if (parent == null) {
             throw new StreamsException("a processor forwarded a record outside of its own methods; its supplier must return a new instance on each call");
         }
-        ProcessorRecordContext before = recordContext;
+        ProcessorRecordContext previous = recordContext;
         try {
-            if (before != null && (record.timestamp() != before.timestamp() || record.headers() != before.headers())) {
-                recordContext = new ProcessorRecordContext(record.timestamp(), before.offset(), before.partition(), before.topic(), record.headers(),
-                        before.sourceRawKey(), before.sourceRawValue());
+            if (previous != null && (record.timestamp() != previous.timestamp() || record.headers() != previous.headers())) {
+                recordContext = new ProcessorRecordContext(record.timestamp(), previous.offset(), previous.partition(), previous.topic(), record.headers(),
+                        previous.sourceRawKey(), previous.sourceRawValue());
             }
             if (child == null) {
-                List<? extends ProcessorNode<?, ?, ?, ?>> children = from.children();
+                List<? extends ProcessorNode<?, ?, ?, ?>> children = parent.children();
                 for (int i = 0; i < children.size(); i++) {
                     process(children.get(i), record);
                 }
             } else {
-                ProcessorNode<?, ?, ?, ?> one = Nodes.child(from, child);
-                if (one == null) {
-                    throw new StreamsException("processor " + from.name() + " forwarded a record to " + child + ", which is not one of its child nodes");
+                ProcessorNode<?, ?, ?, ?> childNode = Nodes.child(parent, child);
+                if (childNode == null) {
+                    throw new StreamsException("processor " + parent.name() + " forwarded a record to " + child + ", which is not one of its child nodes");
                 }
-                process(one, record);
+                process(childNode, record);
             }
         } finally {
-            recordContext = before;
-            currentNode = from;
+            recordContext = previous;
+            currentNode = parent;
         }
     }
 
@@ -134,31 +134,31 @@ final class TaskContext extends AbstractProcessorContext<Object, Object> impleme
 
     @Override
     public void commit() {
-        wantsCommit = true;
+        commitRequested = true;
     }
 
     boolean wantsCommit() {
-        return wantsCommit;
+        return commitRequested;
     }
 
     void committed() {
-        wantsCommit = false;
+        commitRequested = false;
         processorMetadata().setNeedsCommit(false);
     }
 
     @Override
     public Cancellable schedule(Duration interval, PunctuationType type, Punctuator callback) {
-        return schedule.add(currentNode, interval, type, callback);
+        return scheduler.add(currentNode, interval, type, callback);
     }
 
     @Override
     public Cancellable schedule(Instant startTime, Duration interval, PunctuationType type, Punctuator callback) {
-        return schedule.add(currentNode, startTime, interval, type, callback);
+        return scheduler.add(currentNode, startTime, interval, type, callback);
     }
 
     @Override
     public long currentStreamTimeMs() {
-        return schedule.streamTime();
+        return scheduler.streamTime();
     }
 
     @Override

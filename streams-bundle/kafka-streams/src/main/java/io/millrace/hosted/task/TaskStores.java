@@ -1,8 +1,8 @@
 package io.millrace.hosted.task;
 
 import io.millrace.hosted.store.HeapStore;
-import io.millrace.hosted.store.Layers.HeapLayer;
-import io.millrace.hosted.store.Layers;
+import io.millrace.hosted.store.StoreLayers.HeapLayer;
+import io.millrace.hosted.store.StoreLayers;
 import io.millrace.streams.flow.Output;
 import java.io.File;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import org.apache.kafka.streams.state.internals.TimeOrderedKeyValueBuffer;
 final class TaskStores implements StateManager {
 
     /** The number of changelog records in one restore batch. */
-    private static final int BATCH = 1_000;
+    private static final int RESTORE_BATCH_SIZE = 1_000;
 
     private record Restorer(RecordBatchingStateRestoreCallback callback, RecordConverter converter, List<ConsumerRecord<byte[], byte[]>> batch) {
 
@@ -50,13 +50,13 @@ final class TaskStores implements StateManager {
     }
 
     private final int partition;
-    private final File folder;
+    private final File directory;
     private final ProcessorTopology topology;
     private final Output output;
-    private final Heap heap;
+    private final HeapAccount heap;
     private final Map<String, StateStore> stores = new LinkedHashMap<>();
     private final List<HeapStore> heapStores = new ArrayList<>();
-    private long counted;
+    private long reservedBytes;
     private final Map<String, StateStore> global = new HashMap<>();
     /** By changelog topic. */
     private final Map<String, Restorer> restorers = new HashMap<>();
@@ -65,9 +65,9 @@ final class TaskStores implements StateManager {
      * @param directory the directory for persistent stores, created on first use
      * @param heap      the job's use of the heap budget, for stores on the heap
      */
-    TaskStores(int partition, File folder, Heap heap, ProcessorTopology topology, Output output) {
+    TaskStores(int partition, File directory, HeapAccount heap, ProcessorTopology topology, Output output) {
         this.partition = partition;
-        this.folder = folder;
+        this.directory = directory;
         this.heap = heap;
         this.topology = topology;
         this.output = output;
@@ -79,18 +79,18 @@ final class TaskStores implements StateManager {
      *
      * @param cachingEnabled whether the record cache size is above 0
      */
-    void open(TaskContext context, boolean caches) {
+    void open(TaskContext context, boolean cachingEnabled) {
         for (StateStore store : topology.stateStores()) {
             if (!global.containsKey(store.name())) {
-                Optional<HeapLayer> onHeap = heap.hasRoom() ? Layers.onHeap(store) : Optional.empty();
+                Optional<HeapLayer> onHeap = heap.hasRoom() ? StoreLayers.onHeap(store) : Optional.empty();
                 onHeap.map(HeapLayer::bytes).ifPresent(bytes -> {
                     heapStores.add(bytes);
-                    if (!caches) {
-                        bytes.sendAtOnce();
+                    if (!cachingEnabled) {
+                        bytes.enableImmediateForwarding();
                     }
                 });
-                StateStore used = onHeap.map(HeapLayer::typed).orElse(store);
-                used.init(context, used);
+                StateStore active = onHeap.map(HeapLayer::typed).orElse(store);
+                active.init(context, active);
             }
         }
     }
@@ -106,13 +106,13 @@ final class TaskStores implements StateManager {
         byte[] value = Utils.toNullableArray(record.value());
         restorer.batch.add(restorer.converter.convert(new ConsumerRecord<>(changelog, partition, record.offset(), record.timestamp(), TimestampType.CREATE_TIME,
                 record.keySize(), record.valueSize(), key, value, new RecordHeaders(record.headers()), Optional.empty())));
-        if (restorer.batch.size() >= BATCH) {
+        if (restorer.batch.size() >= RESTORE_BATCH_SIZE) {
             restorer.flush();
-            count();
+            updateHeapUsage();
         }
     }
 
-    void restored() {
+    void finishRestore() {
         restorers.values().forEach(Restorer::flush);
     }
 
@@ -129,17 +129,17 @@ final class TaskStores implements StateManager {
                 cached.flushCache();
             }
         }
-        heapStores.forEach(HeapStore::writeChanges);
-        count();
+        heapStores.forEach(HeapStore::writeChangelog);
+        updateHeapUsage();
     }
 
-    private void count() {
+    private void updateHeapUsage() {
         long bytes = 0;
         for (HeapStore store : heapStores) {
             bytes += store.bytes();
         }
-        heap.take(bytes - counted);
-        counted = bytes;
+        heap.reserve(bytes - reservedBytes);
+        reservedBytes = bytes;
     }
 
     long entries() {
@@ -152,10 +152,10 @@ final class TaskStores implements StateManager {
 
     @Override
     public File baseDir() {
-        if (!folder.isDirectory() && !folder.mkdirs() && !folder.isDirectory()) {
-            throw new IllegalStateException("cannot create the state directory " + folder);
+        if (!directory.isDirectory() && !directory.mkdirs() && !directory.isDirectory()) {
+            throw new IllegalStateException("cannot create the state directory " + directory);
         }
-        return folder;
+        return directory;
     }
 
     @Override
@@ -206,8 +206,8 @@ final class TaskStores implements StateManager {
 
     @Override
     public void close() {
-        heap.give(counted);
-        counted = 0;
+        heap.release(reservedBytes);
+        reservedBytes = 0;
         stores.values().forEach(StateStore::close);
     }
 }

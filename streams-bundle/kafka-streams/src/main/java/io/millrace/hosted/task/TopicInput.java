@@ -31,17 +31,17 @@ final class TopicInput extends InputPartition {
     private static final Logger LOG = LoggerFactory.getLogger(TopicInput.class);
 
     /** The extractors that return the record's own timestamp if it is valid. */
-    private static final Set<Class<? extends TimestampExtractor>> PLAIN = Set.of(FailOnInvalidTimestamp.class, LogAndSkipOnInvalidTimestamp.class,
+    private static final Set<Class<? extends TimestampExtractor>> RECORD_TIME_EXTRACTORS = Set.of(FailOnInvalidTimestamp.class, LogAndSkipOnInvalidTimestamp.class,
             UsePartitionTimeOnInvalidTimestamp.class);
 
     private final TopologyTask task;
     private final SourceNode<?, ?> source;
     private final TaskConfig config;
     private final TimestampExtractor extractor;
-    private final boolean plain;
-    private final Sensor dropped;
+    private final boolean usesRecordTime;
+    private final Sensor droppedRecordsSensor;
     private long partitionTime = -1;
-    private boolean unreadable;
+    private boolean deserializationFailed;
 
     private Object key;
     private Object value;
@@ -49,14 +49,14 @@ final class TopicInput extends InputPartition {
     private byte[] rawValue;
     private RecordHeaders headers;
 
-    TopicInput(String topic, int partition, TopologyTask task, SourceNode<?, ?> source, TaskConfig config, Sensor dropped) {
+    TopicInput(String topic, int partition, TopologyTask task, SourceNode<?, ?> source, TaskConfig config, Sensor droppedRecordsSensor) {
         super(topic, partition);
         this.task = task;
         this.source = source;
         this.config = config;
         this.extractor = source.timestampExtractor() != null ? source.timestampExtractor() : config.timestampExtractor;
-        this.plain = PLAIN.contains(extractor.getClass());
-        this.dropped = dropped;
+        this.usesRecordTime = RECORD_TIME_EXTRACTORS.contains(extractor.getClass());
+        this.droppedRecordsSensor = droppedRecordsSensor;
     }
 
     void partitionTime(long committed) {
@@ -73,28 +73,28 @@ final class TopicInput extends InputPartition {
         rawKey = Utils.toNullableArray(record.key());
         rawValue = Utils.toNullableArray(record.value());
         headers = new RecordHeaders(record.headers());
-        unreadable = true;
+        deserializationFailed = true;
         try {
             key = Nodes.key(source, topic(), headers, rawKey);
             value = Nodes.value(source, topic(), headers, rawValue);
         } catch (Exception e) {
             // Throws unless the exception handler skips the record.
-            RecordDeserializer.handleDeserializationFailure(config.deserializationExceptionHandler, task.context(), e, consumed(record, rawKey, rawValue), LOG, dropped,
+            RecordDeserializer.handleDeserializationFailure(config.deserializationExceptionHandler, task.context(), e, toConsumerRecord(record, rawKey, rawValue), LOG, droppedRecordsSensor,
                     source.name());
             return -1;
         }
-        unreadable = false;
-        if (plain && record.timestamp() >= 0) {
+        deserializationFailed = false;
+        if (usesRecordTime && record.timestamp() >= 0) {
             return record.timestamp();
         }
-        long timestamp = extractor.extract(consumed(record, key, value), partitionTime);
+        long timestamp = extractor.extract(toConsumerRecord(record, key, value), partitionTime);
         if (timestamp < 0) {
-            dropped.record();
+            droppedRecordsSensor.record();
         }
         return timestamp;
     }
 
-    private <T> ConsumerRecord<T, T> consumed(Record record, T withKey, T withValue) {
+    private <T> ConsumerRecord<T, T> toConsumerRecord(Record record, T withKey, T withValue) {
         return new ConsumerRecord<>(topic(), partition(), record.offset(), record.timestamp(), TimestampType.CREATE_TIME, record.keySize(), record.valueSize(), withKey,
                 withValue, headers, Optional.empty());
     }
@@ -108,7 +108,7 @@ final class TopicInput extends InputPartition {
     @Override
     protected RecordException failure(long offset, RuntimeException e) {
         String where = "record " + topic() + "-" + partition() + "@" + offset;
-        if (unreadable) {
+        if (deserializationFailed) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return new RecordException(where + " cannot be deserialized: " + Failure.line(cause) + "; all earlier records are processed. To skip it, set "
                     + StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG + " in the job's config, or delete the job, reset its consumer group's offset to "

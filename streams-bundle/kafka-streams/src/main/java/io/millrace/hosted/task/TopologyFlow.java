@@ -1,7 +1,7 @@
 package io.millrace.hosted.task;
 
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.hosted.store.HeapRoom;
+import io.millrace.hosted.store.HeapBudget;
 import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.InternalTopic;
 import io.millrace.streams.flow.Kept;
@@ -48,18 +48,18 @@ public final class TopologyFlow implements Flow {
         InternalTopologyBuilder builder();
 
         /** @param topology the topology, subscribed to the existing topics */
-        Optional<String> lacks(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions);
+        Optional<String> waitReason(InternalTopologyBuilder topology, Function<String, OptionalInt> partitions);
     }
 
     private final StreamsConfig config;
     private final InternalTopologyBuilder builder;
-    private final Map<String, String> kept;
-    private final Heap heap;
+    private final Map<String, String> internalTopics;
+    private final HeapAccount heap;
     private final Source source;
     private final Optional<Predicate<String>> pattern;
     /** The topics that match the pattern. */
     private final Set<String> matching;
-    private final List<Integer> groups = new ArrayList<>();
+    private final List<Integer> nodeGroupIds = new ArrayList<>();
     private final List<Part> parts = new ArrayList<>();
 
     /**
@@ -67,15 +67,15 @@ public final class TopologyFlow implements Flow {
      * @param internalTopics a description of each internal topic, by name
      * @param budget         the heap budget for the state of all jobs
      */
-    public TopologyFlow(StreamsConfig config, InternalTopologyBuilder builder, Map<String, String> kept, HeapRoom room, Source source) {
-        this(config, builder, Map.copyOf(kept), new Heap(room), source, PatternSources.pattern(builder, config.getString(StreamsConfig.APPLICATION_ID_CONFIG)), Set.of());
+    public TopologyFlow(StreamsConfig config, InternalTopologyBuilder builder, Map<String, String> internalTopics, HeapBudget budget, Source source) {
+        this(config, builder, Map.copyOf(internalTopics), new HeapAccount(budget), source, PatternSources.pattern(builder, config.getString(StreamsConfig.APPLICATION_ID_CONFIG)), Set.of());
     }
 
-    private TopologyFlow(StreamsConfig config, InternalTopologyBuilder builder, Map<String, String> kept, Heap heap, Source source, Optional<Predicate<String>> pattern,
+    private TopologyFlow(StreamsConfig config, InternalTopologyBuilder builder, Map<String, String> internalTopics, HeapAccount heap, Source source, Optional<Predicate<String>> pattern,
             Set<String> matching) {
         this.config = config;
         this.builder = builder;
-        this.kept = kept;
+        this.internalTopics = internalTopics;
         this.heap = heap;
         this.source = source;
         this.pattern = pattern;
@@ -87,7 +87,7 @@ public final class TopologyFlow implements Flow {
             written.retainAll(repartition);
             Set<String> changelogs = new HashSet<>(topics.stateChangelogTopics.keySet());
             changelogs.removeAll(topics.sourceTopics);
-            groups.add(Nodes.number(part));
+            nodeGroupIds.add(Nodes.number(part));
             parts.add(new Part(topics.sourceTopics, changelogs, written));
         });
     }
@@ -106,7 +106,7 @@ public final class TopologyFlow implements Flow {
             InternalTopologyBuilder matched = PatternSources.match(source.builder(), topics);
             // The builder knows its changelog topics only after this call.
             matched.buildTopology();
-            return new TopologyFlow(config, matched, kept, heap, source, pattern, Set.copyOf(topics));
+            return new TopologyFlow(config, matched, internalTopics, heap, source, pattern, Set.copyOf(topics));
         }
     }
 
@@ -117,26 +117,26 @@ public final class TopologyFlow implements Flow {
 
     @Override
     public Kept kept() {
-        return new Kept(kept, Map.of(), true);
+        return new Kept(internalTopics, Map.of(), true);
     }
 
     @Override
     public Optional<String> lacks(Function<String, OptionalInt> partitions) {
-        return source.lacks(builder, partitions);
+        return source.waitReason(builder, partitions);
     }
 
     @Override
     public Layout layout(ToIntFunction<String> partitions) {
         List<TopicsInfo> topics = List.copyOf(builder.subtopologyToTopicsInfo().values());
         // The placeholder of an unmatched pattern takes no part in co-partitioning.
-        List<Set<String>> together = builder.copartitionGroups().stream().map(group -> group.stream()
-                .filter(topic -> kept.containsKey(topic) || partitions.applyAsInt(topic) > 0).collect(Collectors.toSet())).toList();
-        Map<String, InternalTopicConfig> repartition = RepartitionCounts.settle(topics, together, partitions);
+        List<Set<String>> copartitionGroups = builder.copartitionGroups().stream().map(group -> group.stream()
+                .filter(topic -> internalTopics.containsKey(topic) || partitions.applyAsInt(topic) > 0).collect(Collectors.toSet())).toList();
+        Map<String, InternalTopicConfig> repartition = RepartitionCounts.compute(topics, copartitionGroups, partitions);
         Map<String, String> defaults = new HashMap<>();
         config.originalsWithPrefix(StreamsConfig.TOPIC_PREFIX).forEach((key, value) -> defaults.put(key, String.valueOf(value)));
-        long slack = config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG);
+        long additionalRetentionMs = config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG);
         List<InternalTopic> own = new ArrayList<>();
-        repartition.forEach((name, topic) -> own.add(new InternalTopic(name, topic.numberOfPartitions().orElseThrow(), topic.properties(defaults, slack))));
+        repartition.forEach((name, topic) -> own.add(new InternalTopic(name, topic.numberOfPartitions().orElseThrow(), topic.properties(defaults, additionalRetentionMs))));
         List<Integer> tasks = new ArrayList<>();
         for (TopicsInfo part : topics) {
             int count = part.sourceTopics.stream()
@@ -144,7 +144,7 @@ public final class TopologyFlow implements Flow {
                     .max().orElse(0);
             tasks.add(count);
             if (count > 0) {
-                part.nonSourceChangelogTopics().forEach(topic -> own.add(new InternalTopic(topic.name(), count, topic.properties(defaults, slack))));
+                part.nonSourceChangelogTopics().forEach(topic -> own.add(new InternalTopic(topic.name(), count, topic.properties(defaults, additionalRetentionMs))));
             }
         }
         return new Layout(tasks, own);
@@ -152,7 +152,7 @@ public final class TopologyFlow implements Flow {
 
     @Override
     public boolean beginsAtEnd(String topic) {
-        if (kept.containsKey(topic)) {
+        if (internalTopics.containsKey(topic)) {
             return false;
         }
         AutoOffsetResetStrategy own = builder.offsetResetStrategy(topic);
@@ -172,10 +172,10 @@ public final class TopologyFlow implements Flow {
 
     @Override
     public Tasks begin(ToIntFunction<String> partitions) {
-        heap.expect(source.clear());
+        heap.considerPreviousSize(source.clear());
         int count = layout(partitions).tasks().stream().mapToInt(Integer::intValue).sum();
         try (var _ = source.scope()) {
-            return new TopologyTasks(config, PatternSources.match(source.builder(), matching), source, groups, count, heap);
+            return new TopologyTasks(config, PatternSources.match(source.builder(), matching), source, nodeGroupIds, count, heap);
         }
     }
 }

@@ -43,15 +43,15 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
      *
      * @param cacheBytes the record cache size per task, for Kafka Streams' own stores
      */
-    record Common(StreamsConfig config, StreamsMetricsImpl metrics, File state, Heap heap, long cacheBytes) {}
+    record SharedResources(StreamsConfig config, StreamsMetricsImpl metrics, File state, HeapAccount heap, long cacheBytes) {}
 
     private final int partition;
-    private final boolean caches;
+    private final boolean cachingEnabled;
     private final ProcessorTopology topology;
     private final TaskConfig config;
-    private final Schedule schedule = new Schedule();
+    private final PunctuationScheduler scheduler = new PunctuationScheduler();
     private final TaskStores stores;
-    private final Collector collector;
+    private final TaskRecordCollector collector;
     private final TaskContext context;
     private final Metric dropped;
     private final List<TopicInput> inputs = new ArrayList<>();
@@ -60,18 +60,18 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     /** Read by the workers of other tasks. */
     private volatile boolean readFromStart;
 
-    TopologyTask(TaskId id, ProcessorTopology topology, Common common, TaskConfig config, ToIntFunction<String> partitions, Output output) {
+    TopologyTask(TaskId id, ProcessorTopology topology, SharedResources shared, TaskConfig config, ToIntFunction<String> partitions, Output output) {
         this.partition = id.partition();
-        this.caches = common.cacheBytes() > 0;
+        this.cachingEnabled = shared.cacheBytes() > 0;
         this.topology = topology;
         this.config = config;
-        Sensor sensor = TaskMetrics.droppedRecordsSensor(Thread.currentThread().getName(), id.toString(), common.metrics());
-        this.dropped = common.metrics().metrics().entrySet().stream().filter(metric -> metric.getKey().name().equals("dropped-records-total")
+        Sensor sensor = TaskMetrics.droppedRecordsSensor(Thread.currentThread().getName(), id.toString(), shared.metrics());
+        this.dropped = shared.metrics().metrics().entrySet().stream().filter(metric -> metric.getKey().name().equals("dropped-records-total")
                 && id.toString().equals(metric.getKey().tags().get("task-id"))).findFirst().orElseThrow().getValue();
-        this.stores = new TaskStores(partition, new File(common.state(), id.toString()), common.heap(), topology, output);
-        this.collector = new Collector(id, output, partitions, common.config().productionExceptionHandler(), sensor, schedule);
-        this.context = new TaskContext(id, common.config(), common.metrics(), new ThreadCache(new LogContext(), common.cacheBytes(), common.metrics()), stores, collector,
-                schedule);
+        this.stores = new TaskStores(partition, new File(shared.state(), id.toString()), shared.heap(), topology, output);
+        this.collector = new TaskRecordCollector(id, output, partitions, shared.config().productionExceptionHandler(), sensor, scheduler);
+        this.context = new TaskContext(id, shared.config(), shared.metrics(), new ThreadCache(new LogContext(), shared.cacheBytes(), shared.metrics()), stores, collector,
+                scheduler);
         for (String topic : topology.sourceTopics()) {
             if (partition < partitions.applyAsInt(topic)) {
                 inputs.add(new TopicInput(topic, partition, this, topology.source(topic), config, sensor));
@@ -99,13 +99,13 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
 
     @Override
     public void prepare() {
-        told(() -> stores.open(context, caches));
+        runWrapped(() -> stores.open(context, cachingEnabled));
     }
 
     /** Wraps a failure so that its message includes the cause, which is where Kafka's exceptions describe the fix. */
-    private static void told(Runnable start) {
+    private static void runWrapped(Runnable action) {
         try {
-            start.run();
+            action.run();
         } catch (RuntimeException e) {
             throw new Failure(e);
         }
@@ -123,26 +123,26 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
 
     @Override
     public void begin(Map<TopicPartition, String> metadata) {
-        told(() -> open(metadata));
+        runWrapped(() -> open(metadata));
     }
 
     private void open(Map<TopicPartition, String> metadata) {
-        stores.restored();
-        schedule.now(System.currentTimeMillis());
-        ProcessorMetadata kept = new ProcessorMetadata();
+        stores.finishRestore();
+        scheduler.now(System.currentTimeMillis());
+        ProcessorMetadata restored = new ProcessorMetadata();
         for (TopicInput input : inputs) {
             String text = metadata.get(new TopicPartition(input.topic(), partition));
             if (text != null && !text.isEmpty()) {
                 TopicPartitionMetadata committed = TopicPartitionMetadata.decode(text);
                 input.partitionTime(committed.partitionTime());
-                schedule.observe(committed.partitionTime());
-                kept.update(committed.processorMetadata());
+                scheduler.observe(committed.partitionTime());
+                restored.update(committed.processorMetadata());
             }
         }
-        context.setProcessorMetadata(kept);
+        context.setProcessorMetadata(restored);
         open = true;
         for (ProcessorNode<?, ?, ?, ?> node : topology.processors()) {
-            enter(node, new ProcessorRecordContext(schedule.now(), -1, -1, null, new RecordHeaders()));
+            enter(node, new ProcessorRecordContext(scheduler.now(), -1, -1, null, new RecordHeaders()));
             try {
                 init(node);
             } finally {
@@ -160,7 +160,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     private void enter(ProcessorNode<?, ?, ?, ?> node, ProcessorRecordContext record) {
         context.setCurrentNode(node);
         context.setRecordContext(record);
-        context.setSystemTimeMs(schedule.now());
+        context.setSystemTimeMs(scheduler.now());
     }
 
     private void leave() {
@@ -173,19 +173,19 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     public int process(int max) {
         int done = 0;
         while (done < max) {
-            TopicInput input = choose();
+            TopicInput input = nextInput();
             if (input == null) {
                 break;
             }
             input.processHead();
-            schedule.runByRecords(this);
+            scheduler.punctuateStreamTime(this);
             done++;
         }
         processed += done;
         return done;
     }
 
-    private TopicInput choose() {
+    private TopicInput nextInput() {
         TopicInput chosen = null;
         for (int i = 0; i < inputs.size(); i++) {
             TopicInput input = inputs.get(i);
@@ -201,7 +201,7 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
     }
 
     void process(SourceNode<?, ?> source, Object key, Object value, ProcessorRecordContext record) {
-        schedule.observe(record.timestamp());
+        scheduler.observe(record.timestamp());
         enter(source, record);
         try {
             context.forward(new org.apache.kafka.streams.processor.api.Record<>(key, value, record.timestamp(), record.headers()));
@@ -216,29 +216,29 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
         try {
             punctuator.punctuate(timestamp);
         } catch (FailedProcessingException e) {
-            throw new IllegalStateException(due(node, timestamp, e.getCause()), e.getCause());
+            throw new IllegalStateException(punctuationFailure(node, timestamp, e.getCause()), e.getCause());
         } catch (Exception e) {
-            if (!collector.passesOver(config.processingExceptionHandler, e, node.name(), context)) {
-                throw new IllegalStateException(due(node, timestamp, e), e);
+            if (!collector.shouldResume(config.processingExceptionHandler, e, node.name(), context)) {
+                throw new IllegalStateException(punctuationFailure(node, timestamp, e), e);
             }
         } finally {
             leave();
         }
     }
 
-    private static String due(ProcessorNode<?, ?, ?, ?> node, long timestamp, Throwable e) {
+    private static String punctuationFailure(ProcessorNode<?, ?, ?, ?> node, long timestamp, Throwable e) {
         return "processor " + node.name() + ", punctuator at time " + timestamp + ": " + Failure.line(e);
     }
 
     @Override
     public boolean tick(long now) {
-        schedule.now(now);
-        return schedule.runByClock(this);
+        scheduler.now(now);
+        return scheduler.punctuateWallClockTime(this);
     }
 
     @Override
     public long nextTick() {
-        return schedule.patience() == Long.MAX_VALUE ? Long.MAX_VALUE : schedule.now() + schedule.patience();
+        return scheduler.minWallClockInterval() == Long.MAX_VALUE ? Long.MAX_VALUE : scheduler.now() + scheduler.minWallClockInterval();
     }
 
     @Override
@@ -290,8 +290,8 @@ final class TopologyTask implements Task, ProcessorNodePunctuator {
 
     @Override
     public Optional<String> ask(String store, String key) {
-        StateStore asked = stores.globalStore(store) != null ? stores.globalStore(store) : stores.store(store);
-        return asked == null ? Optional.empty() : Answer.of(asked, key);
+        StateStore queried = stores.globalStore(store) != null ? stores.globalStore(store) : stores.store(store);
+        return queried == null ? Optional.empty() : StoreQueryResult.of(queried, key);
     }
 
     @Override

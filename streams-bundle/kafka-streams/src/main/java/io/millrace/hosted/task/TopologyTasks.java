@@ -20,11 +20,11 @@ import org.apache.kafka.streams.processor.internals.metrics.StreamsMetricsImpl;
 /** Creates the tasks for one attempt of a topology, and owns its metrics and global stores. */
 final class TopologyTasks implements Tasks {
 
-    private final List<Integer> groups;
+    private final List<Integer> nodeGroupIds;
     private final TopologyFlow.Source source;
     private final InternalTopologyBuilder builder;
     private final Metrics metrics;
-    private final TopologyTask.Common common;
+    private final TopologyTask.SharedResources shared;
     /** Null if the topology has no global stores. */
     private final GlobalTables globals;
 
@@ -32,25 +32,25 @@ final class TopologyTasks implements Tasks {
      * @param builder      a builder that is ready to build
      * @param nodeGroupIds the Kafka Streams id of each sub-topology
      */
-    TopologyTasks(StreamsConfig config, InternalTopologyBuilder builder, TopologyFlow.Source source, List<Integer> groups, int tasks, Heap heap) {
-        this.groups = groups;
+    TopologyTasks(StreamsConfig config, InternalTopologyBuilder builder, TopologyFlow.Source source, List<Integer> nodeGroupIds, int tasks, HeapAccount heap) {
+        this.nodeGroupIds = nodeGroupIds;
         this.source = source;
         this.builder = builder;
         String job = config.getString(StreamsConfig.APPLICATION_ID_CONFIG);
         this.metrics = new Metrics(new MetricConfig().recordLevel(Sensor.RecordingLevel.INFO));
         StreamsMetricsImpl streamsMetrics = new StreamsMetricsImpl(metrics, job, Time.SYSTEM);
-        this.common = new TopologyTask.Common(config, streamsMetrics, new File(config.getString(StreamsConfig.STATE_DIR_CONFIG), job), heap,
+        this.shared = new TopologyTask.SharedResources(config, streamsMetrics, new File(config.getString(StreamsConfig.STATE_DIR_CONFIG), job), heap,
                 StreamsConfigUtils.totalCacheSize(config) / Math.max(1, tasks));
         builder.buildTopology();
         ProcessorTopology global = builder.buildGlobalStateTopology();
-        this.globals = global == null ? null : GlobalTables.read(job, global, config, streamsMetrics);
+        this.globals = global == null ? null : GlobalTables.start(job, global, config, streamsMetrics);
     }
 
     @Override
     public Task make(int part, int partition, ToIntFunction<String> partitions, Output output) {
-        int group = groups.get(part);
+        int group = nodeGroupIds.get(part);
         try (var _ = source.scope()) {
-            return new TopologyTask(new TaskId(group, partition), builder.buildSubtopology(group), common, builder.topologyConfigs().getTaskConfig(), partitions, output);
+            return new TopologyTask(new TaskId(group, partition), builder.buildSubtopology(group), shared, builder.topologyConfigs().getTaskConfig(), partitions, output);
         }
     }
 

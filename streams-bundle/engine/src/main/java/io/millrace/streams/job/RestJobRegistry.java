@@ -1,0 +1,124 @@
+package io.millrace.streams.job;
+
+import io.millrace.api.cluster.Cluster;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The jobs created through the REST API. Each is saved in a file so that it survives a restart. In a cluster, the jobs
+ * are also replicated to all nodes through the cluster metadata. A job defined in the node's own {@code etc} directory
+ * takes precedence over a replicated job of the same name. Thread-safe.
+ */
+final class RestJobRegistry {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RestJobRegistry.class);
+    private static final String KIND = "job";
+
+    private final Jobs jobs;
+    private final JobFiles files;
+    /** Null while no broker is available. */
+    private Cluster cluster;
+
+    RestJobRegistry(Jobs jobs, JobFiles files) {
+        this.jobs = jobs;
+        this.files = files;
+    }
+
+    /** @param newCluster null if the broker has stopped */
+    synchronized void setCluster(Cluster newCluster) {
+        cluster = newCluster;
+    }
+
+    /**
+     * Creates a job. It is durable when this method returns.
+     *
+     * @return false if a job of that name already exists; that job is left unchanged
+     */
+    synchronized boolean create(JobSpec spec) throws IOException {
+        if (jobs.get(spec.name()).isPresent() || clusterJobs().containsKey(spec.name())) {
+            return false;
+        }
+        jobs.add(spec, false);
+        try {
+            publish(spec.name(), spec.toJson());
+            files.save(spec);
+            return true;
+        } catch (IOException | RuntimeException e) {
+            // Otherwise the job would run until the next restart, although the caller received an error.
+            jobs.remove(spec.name());
+            throw e;
+        }
+    }
+
+    synchronized void delete(String name) throws IOException {
+        publish(name, null);
+        files.delete(name);
+        jobs.remove(name);
+    }
+
+    private void publish(String name, byte[] json) {
+        if (cluster != null && cluster.isShared()) {
+            cluster.put(KIND, name, json);
+        }
+    }
+
+    /** Makes the local jobs match the cluster's. The first call publishes the jobs created while standalone. */
+    synchronized void syncWithCluster() throws IOException {
+        if (cluster == null || !cluster.isShared()) {
+            return;
+        }
+        if (!files.areShared()) {
+            Map<String, JobSpec> clusterJobs = clusterJobs();
+            for (JobSpec local : localJobs().values()) {
+                if (!clusterJobs.containsKey(local.name())) {
+                    cluster.put(KIND, local.name(), local.toJson());
+                }
+            }
+            files.share();
+        }
+        Map<String, JobSpec> clusterJobs = clusterJobs();
+        Map<String, JobSpec> local = localJobs();
+        for (String name : local.keySet()) {
+            if (!clusterJobs.containsKey(name)) {
+                files.delete(name);
+                jobs.remove(name);
+                LOG.info("job {} was deleted on another node", name);
+            }
+        }
+        for (JobSpec spec : clusterJobs.values()) {
+            if (!spec.equals(local.get(spec.name())) && !jobs.get(spec.name()).map(Job::isFromFile).orElse(false)) {
+                files.save(spec);
+                jobs.remove(spec.name());
+                jobs.add(spec, false);
+                LOG.info("job {} was created on another node", spec.name());
+            }
+        }
+    }
+
+    private Map<String, JobSpec> localJobs() {
+        Map<String, JobSpec> local = new TreeMap<>();
+        jobs.list().stream().filter(job -> !job.isFromFile()).forEach(job -> local.put(job.spec().name(), job.spec()));
+        return local;
+    }
+
+    /** Returns the cluster's jobs by name. The map is empty on a standalone node. */
+    synchronized Map<String, JobSpec> clusterJobs() throws IOException {
+        Map<String, JobSpec> clusterJobs = new TreeMap<>();
+        if (cluster == null || !cluster.isShared()) {
+            return clusterJobs;
+        }
+        for (Map.Entry<String, byte[]> value : cluster.values(KIND).entrySet()) {
+            try {
+                JobSpec spec = JobSpec.read(new ByteArrayInputStream(value.getValue()), "job " + value.getKey() + " of the cluster");
+                clusterJobs.put(spec.name(), spec);
+            } catch (IllegalArgumentException e) {
+                LOG.warn("ignoring an invalid job definition from another node: {}", e.getMessage());
+            }
+        }
+        return clusterJobs;
+    }
+}

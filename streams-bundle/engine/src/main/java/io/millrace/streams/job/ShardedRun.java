@@ -1,0 +1,175 @@
+package io.millrace.streams.job;
+
+import io.millrace.api.http.HttpError;
+import io.millrace.api.log.LocalLogs;
+import io.millrace.streams.flow.Flow;
+import io.millrace.streams.place.Shard;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * Runs the shards of a job that are assigned to this node, on Millrace's engine. Each shard starts and restarts
+ * independently, so adding, removing or losing one does not affect the others.
+ */
+final class ShardedRun extends Run {
+
+    private final Definition definition;
+    /** The flow, resolved against the topics that existed at the last check. */
+    private Flow flow;
+    private final LocalLogs logs;
+    private final Supplier<Optional<Set<Shard>>> assignment;
+    private final Function<Shard, JobRun> shardFactory;
+    private final Map<Shard, JobRun> shards = new ConcurrentSkipListMap<>();
+    private final Semaphore changes = new Semaphore(0);
+    private volatile boolean abandoned;
+
+    /** @param assignment returns this node's current shards, or empty while the job has no assignment */
+    ShardedRun(JobSpec spec, JobCounters counters, Definition definition, Flow flow, LocalLogs logs, Supplier<Optional<Set<Shard>>> assignment,
+            Function<Shard, JobRun> shardFactory) {
+        super(spec, counters);
+        this.definition = definition;
+        this.flow = flow;
+        this.logs = logs;
+        this.assignment = assignment;
+        this.shardFactory = shardFactory;
+    }
+
+    @Override
+    void placesChanged() {
+        changes.release();
+    }
+
+    @Override
+    void endSoon() {
+        super.endSoon();
+        shards.values().forEach(Run::endSoon);
+        changes.release();
+    }
+
+    @Override
+    void abandon() {
+        abandoned = true;
+        super.endSoon();
+        shards.values().forEach(Run::abandon);
+        changes.release();
+    }
+
+    @Override
+    Optional<Throwable> attempt() throws InterruptedException {
+        try {
+            while (!isStopping()) {
+                applyAssignment();
+                changes.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                changes.drainPermits();
+            }
+        } finally {
+            shards.values().forEach(abandoned ? Run::abandon : Run::endSoon);
+            for (JobRun shard : shards.values()) {
+                shard.stop();
+            }
+            shards.clear();
+        }
+        return Optional.empty();
+    }
+
+    private void applyAssignment() {
+        Optional<Set<Shard>> currentAssignment = assignment.get();
+        Set<Shard> assigned = currentAssignment.orElse(Set.of());
+        shards.forEach((shard, run) -> run.leave(!assigned.contains(shard)));
+        shards.values().removeIf(run -> run.isStopping() && run.hasEnded());
+        Optional<String> waitReason = waitReason();
+        int maxTasks = waitReason.isPresent() ? 0 : maxTaskCount();
+        for (Shard shard : assigned) {
+            if (shard.number() < maxTasks && !shards.containsKey(shard)) {
+                JobRun created = shardFactory.apply(shard);
+                shards.put(shard, created);
+                created.start();
+            }
+        }
+        status = waitReason.map(reason -> new Status(JobState.WAITING, reason))
+                .orElse(currentAssignment.isEmpty() ? new Status(JobState.STARTING, "") : new Status(JobState.ELSEWHERE, "the job runs on other nodes"));
+    }
+
+    private Optional<String> waitReason() {
+        try {
+            flow = JobTopics.among(flow, logs);
+            return flow.lacks(logs::partitions);
+        } catch (RuntimeException e) {
+            // The first shard reports the error.
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the highest task count of any sub-topology. Shards with that number or a higher one have no tasks. */
+    private int maxTaskCount() {
+        try {
+            return flow.layout(topic -> logs.partitions(topic).orElse(0)).tasks().stream().mapToInt(Integer::intValue).max().orElse(1);
+        } catch (IllegalArgumentException e) {
+            // The first shard reports the error.
+            return 1;
+        }
+    }
+
+    @Override
+    Status status() {
+        return isStopping() ? status : shards.values().stream().filter(run -> !run.isStopping()).map(Run::status)
+                .min(Comparator.comparingInt(shardStatus -> JobState.WORST_FIRST.indexOf(shardStatus.state()))).orElse(status);
+    }
+
+    @Override
+    boolean hasReported() {
+        return shards.values().stream().allMatch(Run::hasReported);
+    }
+
+    @Override
+    Definition definition() {
+        return definition;
+    }
+
+    /** Queries each local shard until one has the key. */
+    @Override
+    String ask(String store, String key) {
+        HttpError error = new HttpError(404, "this node has no state for job " + spec.name());
+        for (JobRun shard : shards.values()) {
+            try {
+                return shard.ask(store, key);
+            } catch (HttpError e) {
+                error = error.status() == 503 ? error : e;
+            }
+        }
+        throw error;
+    }
+
+    @Override
+    int tasks() {
+        return sum(Run::tasks);
+    }
+
+    @Override
+    int restarts() {
+        return sum(Run::restarts);
+    }
+
+    private int sum(ToIntFunction<Run> metric) {
+        return shards.values().stream().mapToInt(metric).sum();
+    }
+
+    @Override
+    double rate() {
+        return shards.values().stream().mapToDouble(Run::rate).sum();
+    }
+
+    @Override
+    Worker.Progress progress() {
+        return Worker.Progress.of(List.copyOf(shards.values()).stream().map(Run::progress).toList());
+    }
+}

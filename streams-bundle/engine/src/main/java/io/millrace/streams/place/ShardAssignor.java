@@ -1,0 +1,100 @@
+package io.millrace.streams.place;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A sticky assignor of job shards to nodes. It spreads each job's shards evenly, and moves a shard only to restore the
+ * balance or because its node has left. A job with few partitions has tasks only in its first shards, so shards with the
+ * same number are also balanced across jobs.
+ */
+public final class ShardAssignor {
+
+    private static final int UNASSIGNED = -1;
+
+    /**
+     * The shard count of a job and the nodes that can run it.
+     *
+     * @param nodes the ids of the eligible nodes
+     */
+    public record Demand(int shards, Set<Integer> nodes) {}
+
+    private final Map<String, List<Integer>> assignment = new TreeMap<>();
+    /** For each node and shard number, how many such shards the node has across all jobs. */
+    private final Map<Integer, Map<Integer, Integer>> shardCounts = new HashMap<>();
+
+    private ShardAssignor() {}
+
+    /**
+     * @param previous the previous assignment: for each job, the node of each shard
+     * @param demands  the demand of each job
+     * @return the new assignment, without the jobs that have no eligible node
+     */
+    public static Map<String, List<Integer>> assign(Map<String, List<Integer>> previous, Map<String, Demand> demands) {
+        ShardAssignor assignor = new ShardAssignor();
+        Map<String, Demand> assignable = new TreeMap<>(demands);
+        assignable.values().removeIf(demand -> demand.nodes().isEmpty());
+        assignable.forEach((job, demand) -> assignor.retainPrevious(job, previous.getOrDefault(job, List.of()), demand));
+        assignable.forEach(assignor::balance);
+        return assignor.assignment;
+    }
+
+    private void retainPrevious(String job, List<Integer> previous, Demand demand) {
+        List<Integer> nodes = new ArrayList<>(Collections.nCopies(demand.shards(), UNASSIGNED));
+        assignment.put(job, nodes);
+        for (int number = 0; previous.size() == demand.shards() && number < previous.size(); number++) {
+            if (demand.nodes().contains(previous.get(number))) {
+                assignShard(nodes, number, previous.get(number));
+            }
+        }
+    }
+
+    private void assignShard(List<Integer> nodes, int number, int node) {
+        count(nodes.set(number, node), number, -1);
+        count(node, number, 1);
+    }
+
+    private void count(int node, int number, int delta) {
+        shardCounts.computeIfAbsent(node, _ -> new HashMap<>()).merge(number, delta, Integer::sum);
+    }
+
+    private int count(int node, int number) {
+        return shardCounts.getOrDefault(node, Map.of()).getOrDefault(number, 0);
+    }
+
+    private void balance(String job, Demand demand) {
+        List<Integer> nodes = assignment.get(job);
+        Set<Integer> eligible = new TreeSet<>(demand.nodes());
+        for (int number = 0; number < nodes.size(); number++) {
+            if (nodes.get(number) == UNASSIGNED) {
+                assignShard(nodes, number, leastLoadedNode(nodes, eligible, number));
+            }
+        }
+        while (true) {
+            int mostLoaded = eligible.stream().max(Comparator.comparingInt(node -> Collections.frequency(nodes, node))).orElseThrow();
+            int leastLoaded = eligible.stream().min(Comparator.comparingInt(node -> Collections.frequency(nodes, node))).orElseThrow();
+            if (Collections.frequency(nodes, mostLoaded) - Collections.frequency(nodes, leastLoaded) < 2) {
+                return;
+            }
+            int moved = UNASSIGNED;
+            for (int number = 0; number < nodes.size(); number++) {
+                if (nodes.get(number) == mostLoaded && (moved == UNASSIGNED || count(mostLoaded, number) - count(leastLoaded, number) > count(mostLoaded, moved) - count(leastLoaded, moved))) {
+                    moved = number;
+                }
+            }
+            assignShard(nodes, moved, leastLoaded);
+        }
+    }
+
+    private int leastLoadedNode(List<Integer> nodes, Set<Integer> eligible, int number) {
+        return eligible.stream().min(Comparator.<Integer>comparingInt(node -> Collections.frequency(nodes, node)).thenComparingInt(node -> count(node, number)))
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,137 @@
+package io.millrace.hosted.store;
+
+import org.apache.kafka.common.metrics.Sensor;
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.processor.StateStore;
+import org.apache.kafka.streams.processor.StateStoreContext;
+import org.apache.kafka.streams.processor.internals.InternalProcessorContext;
+import org.apache.kafka.streams.processor.internals.RecordBatchingStateRestoreCallback;
+import org.apache.kafka.streams.processor.internals.metrics.TaskMetrics;
+import org.apache.kafka.streams.query.Position;
+import org.apache.kafka.streams.state.internals.CacheFlushListener;
+import org.apache.kafka.streams.state.internals.CachedStateStore;
+
+/** The base class of the window and session stores. */
+abstract class SegmentedHeapStore implements CachedStateStore<byte[], byte[]>, HeapStore {
+
+    final TimeSegments segments;
+    private final String name;
+    private final ChangeBuffer changes;
+    private Sensor droppedRecordsSensor;
+    private boolean open;
+
+    SegmentedHeapStore(String name, TimeSegments segments, boolean cached, ChangeBuffer.Format format) {
+        this.name = name;
+        this.segments = segments;
+        this.changes = new ChangeBuffer(name, cached, format);
+    }
+
+    /** Returns the entry's serialized key, as the changelog and the flush listener expect it. */
+    abstract Bytes serializeKey(TimedEntry entry);
+
+    /** Restores one changelog record. */
+    abstract void restore(byte[] key, byte[] value);
+
+    final void restore(Bytes key, long time, long tieBreaker, byte[] value) {
+        if (segments.observe(time)) {
+            TimedEntry entry = segments.getOrCreate(key, time, tieBreaker);
+            segments.updateHeapUsage(entry, value);
+            entry.value = value;
+            if (value == null) {
+                segments.remove(entry);
+            }
+        }
+    }
+
+    final void put(Bytes key, long time, long tieBreaker, byte[] value) {
+        if (!segments.observe(time)) {
+            droppedRecordsSensor.record();
+            return;
+        }
+        TimedEntry entry = value == null ? segments.find(key, time, tieBreaker) : segments.getOrCreate(key, time, tieBreaker);
+        if (entry != null) {
+            segments.updateHeapUsage(entry, value);
+            changes.put(entry.change == null ? serializeKey(entry) : entry.change.key, entry, segments.isWithinRetention(time) ? entry.value : null, value);
+        }
+    }
+
+    final byte[] get(Bytes key, long time, long tieBreaker) {
+        TimedEntry entry = segments.find(key, time, tieBreaker);
+        return entry == null || entry.value == null ? null : entry.value.clone();
+    }
+
+    @Override
+    public final String name() {
+        return name;
+    }
+
+    @Override
+    public final void init(StateStoreContext context, StateStore root) {
+        InternalProcessorContext<?, ?> internal = (InternalProcessorContext<?, ?>) context;
+        changes.open(internal, deleted -> segments.remove((TimedEntry) deleted.entry));
+        droppedRecordsSensor = TaskMetrics.droppedRecordsSensor(Thread.currentThread().getName(), context.taskId().toString(), internal.metrics());
+        context.register(root, (RecordBatchingStateRestoreCallback) records -> records.forEach(record -> restore(record.key(), record.value())));
+        open = true;
+    }
+
+    @Override
+    public final boolean setFlushListener(CacheFlushListener<byte[], byte[]> listener, boolean sendOldValues) {
+        return changes.setFlushListener(listener, sendOldValues);
+    }
+
+    @Override
+    public final void flushCache() {
+        changes.forward();
+    }
+
+    @Override
+    public final void clearCache() {
+        // Only needed when an active task becomes a standby task.
+    }
+
+    @Override
+    public final void writeChangelog() {
+        changes.writeChangelog();
+    }
+
+    @Override
+    public final void enableImmediateForwarding() {
+        changes.enableImmediateForwarding();
+    }
+
+    @Override
+    public final void disableLogging() {
+        changes.disableLogging();
+    }
+
+    @Override
+    public final long entries() {
+        return segments.size();
+    }
+
+    @Override
+    public final long bytes() {
+        return segments.bytes();
+    }
+
+    @Override
+    public final Position getPosition() {
+        return Position.emptyPosition();
+    }
+
+    @Override
+    public final boolean persistent() {
+        return false;
+    }
+
+    @Override
+    public final boolean isOpen() {
+        return open;
+    }
+
+    @Override
+    public final void close() {
+        open = false;
+        segments.clear();
+    }
+}
