@@ -12,9 +12,9 @@ final class DistributionFolder {
     /** @throws IllegalStateException naming what to set */
     static Path find() {
         return of(System.getProperty("millrace.home")).or(() -> of(System.getenv("MILLRACE_HOME"))).or(DistributionFolder::onPath)
-                .orElseThrow(() -> new IllegalStateException("there is no Millrace at the system property millrace.home ("
+                .orElseThrow(() -> new IllegalStateException("no Millrace distribution found at the system property millrace.home ("
                         + System.getProperty("millrace.home") + "), at the environment variable MILLRACE_HOME (" + System.getenv("MILLRACE_HOME")
-                        + ") or on the PATH; unpack it, and set one of them to its folder"));
+                        + ") or on the PATH; unpack it, and set one of them to its directory"));
     }
 
     private static Optional<Path> of(String folder) {

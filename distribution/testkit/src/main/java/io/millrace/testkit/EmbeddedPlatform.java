@@ -25,7 +25,7 @@ final class EmbeddedPlatform implements AutoCloseable {
 
     static EmbeddedPlatform start(Path home, Path data, Map<String, String> settings) throws IOException {
         if (Runtime.version().feature() < 25) {
-            throw new IllegalStateException("Millrace runs on Java 25 or later, this is " + Runtime.version() + "; let the tests run on a newer JDK");
+            throw new IllegalStateException("Millrace requires Java 25 or later, but this is " + Runtime.version() + "; run the tests on a newer JDK");
         }
         // Whoever asks it first decides which drivers the JVM knows: let it be the test, not a plugin.
         DriverManager.getDrivers();
@@ -50,10 +50,10 @@ final class EmbeddedPlatform implements AutoCloseable {
             return new EmbeddedPlatform(loader, platform);
         } catch (InvocationTargetException e) {
             loader.close();
-            throw new IllegalStateException("Millrace does not start from " + home + ": " + e.getCause().getMessage(), e.getCause());
+            throw new IllegalStateException("Millrace failed to start from " + home + ": " + e.getCause().getMessage(), e.getCause());
         } catch (ReflectiveOperationException e) {
             loader.close();
-            throw new IllegalStateException(home + " is no Millrace of this version: " + e, e);
+            throw new IllegalStateException(home + " is not a Millrace distribution of this version: " + e, e);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }

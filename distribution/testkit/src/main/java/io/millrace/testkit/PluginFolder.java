@@ -17,7 +17,7 @@ final class PluginFolder {
 
     static Path zip(Path target, Path classes, List<Path> jars) throws IOException {
         if (!Files.exists(classes)) {
-            throw new IllegalArgumentException("there is no " + classes.toAbsolutePath() + "; compile the plugin first");
+            throw new IllegalArgumentException(classes.toAbsolutePath() + " does not exist; compile the plugin first");
         }
         try (OutputStream file = Files.newOutputStream(target); ZipOutputStream zip = new ZipOutputStream(file)) {
             if (!Files.isDirectory(classes)) {

@@ -136,7 +136,7 @@ public final class PluginTestKit implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while writing to " + topic, e);
         } catch (java.util.concurrent.ExecutionException e) {
-            throw new IllegalStateException("a record cannot be written to " + topic + ": " + e.getCause(), e.getCause());
+            throw new IllegalStateException("cannot write a record to " + topic + ": " + e.getCause(), e.getCause());
         }
     }
 
@@ -171,7 +171,7 @@ public final class PluginTestKit implements AutoCloseable {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new AssertionError("waited " + LIMIT.toSeconds() + " s for " + what + "\n" + get("/connectors?expand=status"));
+                throw new AssertionError("timed out after " + LIMIT.toSeconds() + " s waiting for " + what + "\n" + get("/connectors?expand=status"));
             }
             try {
                 Thread.sleep(LOOK);
@@ -190,7 +190,7 @@ public final class PluginTestKit implements AutoCloseable {
     private String request(String method, String path, HttpRequest.BodyPublisher body) {
         HttpResponse<String> answer = exchange(method, path, body);
         if (answer.statusCode() / 100 != 2) {
-            throw new IllegalStateException(method + " " + path + " answers " + answer.statusCode() + ": " + answer.body().replace("\\n", "\n"));
+            throw new IllegalStateException(method + " " + path + " returned HTTP " + answer.statusCode() + ": " + answer.body().replace("\\n", "\n"));
         }
         return answer.body();
     }
@@ -203,7 +203,7 @@ public final class PluginTestKit implements AutoCloseable {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted at " + method + " " + path, e);
+            throw new IllegalStateException("interrupted during " + method + " " + path, e);
         }
     }
 

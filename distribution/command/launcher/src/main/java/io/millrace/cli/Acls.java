@@ -34,9 +34,9 @@ final class Acls implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", sortOptions = false, mixinStandardHelpOptions = true, description = "List ACLs: all, or those of some principals or resources.")
-    int list(@Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user's name, or TYPE:NAME.") List<String> parameters,
-            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "The same as the parameter. Repeatable.") List<String> options,
+    @Command(name = "list", sortOptions = false, mixinStandardHelpOptions = true, description = "List ACLs, optionally filtered by principal or resource.")
+    int list(@Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user name, or TYPE:NAME.") List<String> parameters,
+            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Alternative to the positional parameter. Repeatable.") List<String> options,
             @Mixin AclResources resources, @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
         List<String> principals = usage("list", () -> Stream.of(parameters, options).flatMap(Stream::ofNullable).flatMap(List::stream).map(AclNames::principal).toList());
         List<ResourcePatternFilter> filters = usage("list", resources::filters);
@@ -46,7 +46,7 @@ final class Acls implements Runnable {
         }
     }
 
-    @Command(name = "grant", sortOptions = false, mixinStandardHelpOptions = true, description = "Add ACLs, and print them.")
+    @Command(name = "grant", sortOptions = false, mixinStandardHelpOptions = true, description = "Add ACLs and print them.")
     int grant(@Mixin AclChange change, @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
         Collection<AclBinding> acls = usage("grant", change::toGrant);
         try (Admin admin = target.admin()) {
@@ -56,16 +56,16 @@ final class Acls implements Runnable {
     }
 
     @Command(name = "revoke", sortOptions = false, mixinStandardHelpOptions = true,
-            description = "Delete ACLs, and print them. Without an operation, all of the principal's on the resource. It fails if none matches.")
-    int revoke(@Mixin AclChange change, @Option(names = "--all", description = "On every resource.") boolean all,
+            description = "Delete ACLs and print them. Without --operation, deletes all of the principal's ACLs on the resource. Fails if no ACL matches.")
+    int revoke(@Mixin AclChange change, @Option(names = "--all", description = "Revoke the principal's ACLs on all resources.") boolean all,
             @Option(names = "--dry-run", description = "Only print what would be deleted.") boolean dryRun,
-            @Option(names = "--force", description = "Only warn if no ACL matches.") boolean lenient,
+            @Option(names = "--force", description = "Warn instead of failing if no ACL matches.") boolean lenient,
             @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
         usage("revoke", () -> change.toRevoke(List.of(), all));
         try (Admin admin = target.admin()) {
             List<AclBinding> acls = change.toRevoke(all(admin), all);
             if (acls.isEmpty()) {
-                String none = "no ACL matches, so nothing was revoked; 'millrace acl list' shows them, and a prefix or * has to be named as it was granted";
+                String none = "no ACL matches, so nothing was revoked; 'millrace acl list' shows the ACLs; specify a prefix or * exactly as it was granted";
                 if (!lenient) {
                     throw new IOException(none);
                 }
@@ -88,10 +88,10 @@ final class Acls implements Runnable {
             return Answers.of(future);
         } catch (IOException failed) {
             if (failed.getCause() instanceof SecurityDisabledException) {
-                throw new IOException("the cluster has no authorizer, so there are no ACLs and every client may do everything; 'millrace secure' turns them on", failed.getCause());
+                throw new IOException("the cluster has no authorizer, so it has no ACLs and allows all operations; run 'millrace secure' to enable ACLs", failed.getCause());
             }
             if (failed.getCause() instanceof ClusterAuthorizationException) {
-                throw new IOException("not authorized: listing ACLs needs Describe on the cluster, and changing them needs Alter", failed.getCause());
+                throw new IOException("not authorized: listing ACLs requires the Describe permission on the cluster, and changing them requires Alter", failed.getCause());
             }
             throw failed;
         }

@@ -11,8 +11,8 @@ record Address(String host, int port) {
     private static final int PORTS = 1 << 16;
 
     /**
-     * @param text with a scheme before it, such as a listener's, or not; an IPv6 address in brackets if a port follows it
-     * @param port where it names none
+     * @param text may start with a scheme or listener name; an IPv6 address needs brackets if a port follows
+     * @param defaultPort used if the text has no port
      */
     static Address parse(String text, int port) throws IOException {
         String bare = text.strip().replaceFirst("^[A-Za-z0-9_+.-]+://", "").replaceFirst("/.*$", "");
@@ -21,22 +21,22 @@ record Address(String host, int port) {
         String host = (hasPort ? bare.substring(0, colon) : bare).replaceAll("[\\[\\]]", "");
         String digits = hasPort ? bare.substring(colon + 1) : Integer.toString(port);
         if (host.isEmpty() || !digits.matches("\\d{1,5}") || Integer.parseInt(digits) >= PORTS) {
-            throw new IOException("'" + text + "' is no address; write HOST:PORT, such as localhost:9092");
+            throw new IOException("'" + text + "' is not a valid address; use HOST:PORT, such as localhost:9092");
         }
         return new Address(host, Integer.parseInt(digits));
     }
 
-    /** The same, unless it means "every address of that machine", which nobody can call. */
+    /** Replaces a wildcard host, which a client cannot connect to. Returns other addresses unchanged. */
     Address reachedAs(String other) {
         return host.equals("0.0.0.0") || host.equals("::") || host.equals("*") || host.equals("0:0:0:0:0:0:0:0") ? new Address(other, port) : this;
     }
 
-    /** By its text alone; no name is looked up. */
+    /** Checks the text only, without a DNS lookup. */
     boolean isLoopback() {
         return host.equalsIgnoreCase("localhost") || host.matches("127(\\.\\d+){3}") || host.equals("::1") || host.equals("0:0:0:0:0:0:0:1");
     }
 
-    /** Blocks for a few seconds at most. */
+    /** Tries a TCP connection. Blocks for at most a few seconds. */
     boolean answers() {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);

@@ -10,7 +10,7 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** Waits for what a Kafka cluster answers, and tells failures as people can use them. */
+/** Waits for the results of Kafka requests and translates failures into errors for the user. */
 final class Answers {
 
     private static final int MISTAKES = 2;
@@ -29,10 +29,10 @@ final class Answers {
         if (failure instanceof IOException told) {
             return told;
         }
-        // Of the two the client's own constructor throws the outer one, which says nothing.
+        // A client's constructor wraps the real failure in a generic KafkaException.
         Throwable cause = failure instanceof KafkaException && failure.getCause() instanceof KafkaException inner ? inner : failure;
         if (cause instanceof TimeoutException) {
-            return new IOException("no answer in time (" + firstLine(cause) + "); if the cluster requires TLS or a login, give --ca and --user, or --client-config", cause);
+            return new IOException("request timed out (" + firstLine(cause) + "); if the cluster requires TLS or authentication, use --ca and --user, or --client-config", cause);
         }
         if (cause instanceof SslAuthenticationException && cause.getCause() != null) {
             return new IOException(firstLine(cause) + ": " + firstLine(cause.getCause()), cause);
@@ -48,10 +48,10 @@ final class Answers {
         return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage().lines().findFirst().orElse("");
     }
 
-    /** @param kind such as topic */
+    /** @param kind the resource type, such as {@code topic} */
     static IOException absent(String kind, String name, Collection<String> known) {
         String nearest = NearestName.of(name, known);
-        return new IOException("there is no " + kind + " " + name + (nearest != null && NearestName.distance(name, nearest) <= MISTAKES
-                ? "; is " + nearest + " meant?" : "; 'millrace " + kind + " list' shows those that there are"));
+        return new IOException(kind + " " + name + " does not exist" + (nearest != null && NearestName.distance(name, nearest) <= MISTAKES
+                ? "; did you mean " + nearest + "?" : "; 'millrace " + kind + " list' shows the existing " + kind + "s"));
     }
 }

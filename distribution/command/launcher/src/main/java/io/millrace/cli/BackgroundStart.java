@@ -29,7 +29,7 @@ final class BackgroundStart {
             console = Files.createDirectories(options.data().resolve("logs")).resolve("console.log");
             Files.deleteIfExists(console);
         } catch (IOException unusable) {
-            throw new StartFailure("cannot write to the data folder " + options.data() + " (" + unusable.getMessage() + "); give another one with --data", unusable);
+            throw new StartFailure("cannot write to the data directory " + options.data() + " (" + unusable.getMessage() + "); specify another one with --data", unusable);
         }
         Process process = new ProcessBuilder(command()).redirectErrorStream(true).redirectOutput(console.toFile()).start();
         process.getOutputStream().close();
@@ -42,15 +42,15 @@ final class BackgroundStart {
             }
             if (Files.readString(console).contains(WAITS)) {
                 System.out.print(Files.readString(console));
-                System.out.println("It runs in the background as process " + process.pid() + " and is ready as soon as what it waits for is there");
+                System.out.println("Running in the background as process " + process.pid() + "; the node becomes ready when the wait above ends");
                 return 0;
             }
             if (System.nanoTime() > end) {
-                throw new StartFailure("the platform (process " + process.pid() + ") is not ready after " + LIMIT_SECONDS + " s; see " + console);
+                throw new StartFailure("the node (process " + process.pid() + ") is not ready after " + LIMIT_SECONDS + " s; see " + console);
             }
         }
         System.out.print(Files.readString(console));
-        System.out.println("It runs in the background as process " + process.pid() + "; 'millrace stop --data " + options.data() + "' ends it");
+        System.out.println("Running in the background as process " + process.pid() + "; stop it with 'millrace stop --data " + options.data() + "'");
         return 0;
     }
 

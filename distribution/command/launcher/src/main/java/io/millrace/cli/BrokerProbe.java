@@ -23,21 +23,24 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.SaslHandshakeRequest;
 import org.apache.kafka.common.requests.SaslHandshakeResponse;
 
-/** Asks exactly one address one question, without credentials. Kafka's clients cannot: they go on to the addresses that brokers advertise. Every call blocks. */
+/**
+ * Sends a single unauthenticated request to exactly one address. Kafka's clients cannot do this, because they switch
+ * to the brokers' advertised addresses. All methods block.
+ */
 final class BrokerProbe {
 
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
-    /** The oldest version that Kafka 4 and every broker since 1.0 serve. */
+    /** The oldest version that both Kafka 4 and every broker since 1.0 support. */
     private static final short METADATA_VERSION = 4;
     private static final short HANDSHAKE_VERSION = 1;
 
-    /** @param brokers as they advertise themselves */
+    /** @param brokers the advertised addresses */
     record Cluster(String id, List<Address> brokers) {}
 
     private BrokerProbe() {}
 
-    /** @return empty if the address is no plaintext listener that answers without a login */
+    /** @return empty unless the address is a plaintext listener that requires no authentication */
     static Optional<Cluster> cluster(Address address) {
         try (Socket socket = connect(address)) {
             MetadataRequestData noTopics = new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
@@ -50,11 +53,11 @@ final class BrokerProbe {
     }
 
     /**
-     * The SASL mechanisms that a listener offers; none if it needs no login.
+     * Returns the SASL mechanisms that a listener offers. The list is empty if it does not use SASL.
      *
-     * @param tls null to ask in plaintext
-     * @return empty if the listener speaks TLS and was asked in plaintext, or the other way round
-     * @throws IOException if it does not answer in time, or its certificate is not trusted
+     * @param tls null to connect in plaintext
+     * @return an empty optional if only one side uses TLS
+     * @throws IOException if the request times out or the listener's certificate is not trusted
      */
     static Optional<List<String>> mechanisms(Address address, SSLSocketFactory tls, String preferred) throws IOException {
         try (Socket plain = connect(address); Socket socket = tls == null ? plain : tls.createSocket(plain, address.host(), address.port(), true)) {
@@ -65,11 +68,11 @@ final class BrokerProbe {
                     new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(preferred), HANDSHAKE_VERSION));
             return Optional.of(response.error() == Errors.ILLEGAL_SASL_STATE ? List.of() : response.enabledMechanisms());
         } catch (SocketTimeoutException silent) {
-            throw new IOException(address + " did not answer within " + TIMEOUT_MILLIS / 1000 + " s; is it the address of a Kafka listener?", silent);
+            throw new IOException(address + " did not respond within " + TIMEOUT_MILLIS / 1000 + " s; check that it is a Kafka listener", silent);
         } catch (IOException failed) {
             if (failed.getCause() instanceof CertificateException) {
                 throw new IOException("the certificate of " + address + " is not trusted: " + failed.getMessage()
-                        + "; name the PEM file of its certificate authority with --ca", failed);
+                        + "; pass the CA certificate (PEM) with --ca", failed);
             }
             return Optional.empty();
         }

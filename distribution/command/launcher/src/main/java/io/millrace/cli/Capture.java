@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** Without a command it needs no node. Its libraries are loaded here and nowhere else: what the distribution has for its bundles, and a folder of what only this needs. */
 @Command(name = "capture", sortOptions = false, mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND", description = {"Print the changes of a PostgreSQL database as they happen, until Ctrl-C.",
-            "Needs no running node, and leaves nothing on the server.", "", "The commands below are about captures that run as connectors."})
+            "Needs no running node, and leaves nothing on the server.", "", "The subcommands below manage CDC connectors on a running node."})
 final class Capture implements Callable<Integer> {
 
     private static final String CHANGES = "io.millrace.capture.Changes";
@@ -37,16 +37,16 @@ final class Capture implements Callable<Integer> {
     @Option(names = "--tables", paramLabel = "TABLES", description = "Comma-separated schema.table (default: all).")
     private String tables;
 
-    @Option(names = "--json", description = "Print each event whole, as it would be in a topic.")
+    @Option(names = "--json", description = "Print each complete change event, as it would be written to a topic.")
     private boolean json;
 
-    @Option(names = "--check", description = "Only say what a connector would do to the server, and what that means there.")
+    @Option(names = "--check", description = "Only report what a CDC connector would change on the server, and the consequences.")
     private boolean check;
 
     @Override
     public Integer call() throws IOException {
         if (url == null) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "the database is missing; write postgresql://user:password@host:port/database");
+            throw new CommandLine.ParameterException(spec.commandLine(), "the database URL is missing; specify postgresql://user:password@host:port/database");
         }
         Map<String, String> settings = new HashMap<>(Map.of("database.url", url, "json", Boolean.toString(json), "check", Boolean.toString(check)));
         if (tables != null) {
@@ -64,11 +64,11 @@ final class Capture implements Callable<Integer> {
     private static void print(String line) {
         System.out.println(line);
         if (System.out.checkError()) {
-            throw new IllegalStateException("the capture ends, because its output cannot be written");
+            throw new IllegalStateException("capture stopped because its output cannot be written");
         }
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Say what a connector captures, how far it is, and what it has on the server.")
+    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a CDC connector's tables, progress, publication and replication slot.")
     int show(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "CONNECTOR") String name) throws IOException {
         Map<?, ?> details = (Map<?, ?>) target.rest().get("/connectors/" + Rest.encode(name) + "/details");
         if (output.isJson()) {
@@ -79,12 +79,12 @@ final class Capture implements Callable<Integer> {
     }
 
     @Command(name = "snapshot", mixinStandardHelpOptions = true,
-            description = "Have a running connector send all rows of its tables again, or of some, while changes go on.")
+            description = "Start an incremental snapshot of all or some tables of a running CDC connector. Streaming continues.")
     int snapshot(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "CONNECTOR") String name,
-            @Parameters(paramLabel = "TABLE", arity = "0..*", description = "schema.table (default: all that it captures).") List<String> tables) throws IOException {
+            @Parameters(paramLabel = "TABLE", arity = "0..*", description = "schema.table (default: all captured tables).") List<String> tables) throws IOException {
         String query = tables == null ? "" : "&data-collections=" + Rest.encode(String.join(",", tables));
         Object signal = target.rest().send("POST", "/connectors/" + Rest.encode(name) + "/signals?type=execute-snapshot" + query, null);
-        return output.done("the rows come beside the changes; millrace capture show " + name + " tells how far they are", signal instanceof Map<?, ?> fields ? fields : Map.of());
+        return output.done("incremental snapshot requested; 'millrace capture show " + name + "' shows its progress", signal instanceof Map<?, ?> fields ? fields : Map.of());
     }
 
     private static URL[] jars(Path home) throws IOException {
@@ -98,7 +98,7 @@ final class Capture implements Callable<Integer> {
                     jars.add(jar.toUri().toURL());
                 }
             } catch (IOException e) {
-                throw new IOException("the distribution is not whole, " + folder + " cannot be read; unpack it again", e);
+                throw new IOException("the distribution is incomplete: " + folder + " cannot be read; unpack it again", e);
             }
         }
         return jars.toArray(URL[]::new);

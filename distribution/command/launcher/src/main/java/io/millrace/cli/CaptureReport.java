@@ -5,33 +5,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a connector tells of its capture, as people read it: a line for each thing, with what it is about in front. */
+/** Formats the details of a CDC connector as labelled lines. */
 final class CaptureReport {
 
-    private static final int WIDTH = 14;
+    private static final int WIDTH = 15;
     private static final int NOTICES = 5;
 
     private final List<String> lines = new ArrayList<>();
 
     private CaptureReport() {}
 
-    /** @param details maps, lists, texts and numbers, some of which only captures of one kind of server have */
+    /** @param details parsed JSON; some fields exist for only one type of database */
     static List<String> of(String connector, Map<?, ?> details) {
         CaptureReport report = new CaptureReport();
         report.line(connector, details.get("database") + ", " + details.get("task"));
         report.line("problem", details.get("problem"));
         report.lines("tables", list(details.get("tables")));
-        report.lines("left out", map(details.get("left_out")).entrySet().stream().map(table -> table.getKey() + ": " + table.getValue()).toList());
+        report.lines("excluded", map(details.get("left_out")).entrySet().stream().map(table -> table.getKey() + ": " + table.getValue()).toList());
         report.line("publication", details.get("publication"));
         Map<?, ?> slot = map(details.get("slot"));
         if (!slot.isEmpty()) {
             report.line("slot", slot.get("name") + ", " + slot.get("state"));
             if (slot.get("behind_bytes") instanceof Number behind && slot.get("kept_bytes") instanceof Number kept) {
-                report.line("lag", size(behind.longValue()) + " of the server's log to read; the server keeps " + size(kept.longValue()) + " of it for the slot");
+                report.line("lag", size(behind.longValue()) + " of WAL to read; the server retains " + size(kept.longValue()) + " of WAL for the slot");
             }
         }
         report.lines("server", map(details.get("server")).entrySet().stream().map(variable -> variable.getKey() + "=" + variable.getValue()).toList());
-        report.lines("latest", list(details.get("notifications")).stream().limit(NOTICES).map(CaptureReport::notice).toList());
+        report.lines("notifications", list(details.get("notifications")).stream().limit(NOTICES).map(CaptureReport::notice).toList());
         return report.lines;
     }
 

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 @Command(name = "cluster", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
         subcommands = {ClusterElect.class, ClusterRecover.class},
-        description = "Bring back partitions without a leader, or a cluster that has lost most of its nodes.")
+        description = "Recover offline partitions, or a cluster that has lost its quorum.")
 final class ClusterCommand implements Runnable {
 
     @CommandLine.Spec

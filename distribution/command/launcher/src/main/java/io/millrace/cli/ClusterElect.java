@@ -24,14 +24,14 @@ import picocli.CommandLine.Parameters;
 
 /** An unclean leader election, through Kafka's admin API. */
 @Command(name = "elect", sortOptions = false, mixinStandardHelpOptions = true,
-        description = {"Give partitions without a leader the running replica with the longest log.",
-            "Acknowledged records that it lacks are lost. Without --unclean it only lists the partitions."})
+        description = {"Run an unclean leader election: the live replica with the longest log becomes the leader of each offline partition.",
+            "Acknowledged records that are missing on that replica are lost. Without --unclean, only lists the offline partitions."})
 final class ClusterElect implements Callable<Integer> {
 
     @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Only these topics (default: all).")
     private List<String> topics = List.of();
 
-    @Option(names = "--unclean", description = "Do it, and accept the loss.")
+    @Option(names = "--unclean", description = "Run the election and accept possible data loss.")
     private boolean unclean;
 
     @Mixin
@@ -50,7 +50,7 @@ final class ClusterElect implements Callable<Integer> {
             }
             if (!unclean) {
                 offline.forEach(partition -> report(partition, false, "has no leader"));
-                System.err.println("nothing was changed; add --unclean to elect leaders and accept the loss of records");
+                System.err.println("nothing was changed; add --unclean to elect leaders and accept possible data loss");
                 return 0;
             }
             Map<TopicPartition, Optional<Throwable>> results =
@@ -68,7 +68,7 @@ final class ClusterElect implements Callable<Integer> {
 
     private static String reason(Throwable failure) {
         return failure instanceof EligibleLeadersNotAvailableException
-                ? "has no running replica; start one, or delete the topic"
+                ? "has no live replica; start one, or delete the topic"
                 : "has no leader: " + failure.getMessage();
     }
 

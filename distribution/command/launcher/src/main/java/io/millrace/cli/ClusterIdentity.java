@@ -9,23 +9,24 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
- * Checks that a Kafka client reaches the cluster that was named. Brokers advertise addresses that are right on their own machine. Behind a tunnel or a mapped
- * port, such an address can belong to another cluster on the client's machine. Every call blocks.
+ * Checks that a Kafka client reaches the intended cluster. Brokers advertise addresses that are valid on their own
+ * host. Behind a tunnel or a mapped port, such an address can belong to another cluster on the client's host. All
+ * methods block.
  */
 final class ClusterIdentity {
 
-    static final String ADVICE = "run the command on the server, forward its Kafka port under the same number, or set advertised.listen there to an address that is reachable from here";
+    static final String ADVICE = "run the command on the server, forward its Kafka port to the same local port, or set advertised.listen on the server to an address that this host can reach";
 
     private ClusterIdentity() {}
 
-    /** @throws IOException unless a client with these settings talks to the cluster with that id */
+    /** @throws IOException unless a client with these settings connects to the cluster with the expected id */
     static void require(String expected, String url, Map<String, Object> settings) throws IOException {
         try (Admin admin = KafkaTarget.admin(settings)) {
-            // The admin client asks an advertised address, as all later requests do.
+            // The admin client sends this to an advertised address, like all later requests.
             String found = Answers.of(admin.describeCluster().clusterId());
             if (!expected.equals(found)) {
-                throw new IOException(url + " belongs to cluster " + expected + ", but from here " + settings.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)
-                        + " leads to cluster " + found + ", so nothing was done; " + ADVICE);
+                throw new IOException(url + " belongs to cluster " + expected + ", but from this host " + settings.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)
+                        + " connects to cluster " + found + ", so nothing was done; " + ADVICE);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -33,14 +34,14 @@ final class ClusterIdentity {
         }
     }
 
-    /** @throws IOException if a plaintext broker advertises a loopback address that belongs to another cluster here */
+    /** @throws IOException if a plaintext broker advertises a loopback address that another local cluster uses */
     static void requireOne(Address bootstrap) throws IOException {
         Optional<BrokerProbe.Cluster> named = BrokerProbe.cluster(bootstrap);
         for (Address advertised : named.map(BrokerProbe.Cluster::brokers).orElse(List.of())) {
             boolean isBootstrap = advertised.port() == bootstrap.port() && bootstrap.isLoopback();
             Optional<BrokerProbe.Cluster> found = advertised.isLoopback() && !isBootstrap ? BrokerProbe.cluster(advertised) : Optional.empty();
             if (found.isPresent() && !found.get().id().equals(named.orElseThrow().id())) {
-                throw new IOException(bootstrap + " belongs to cluster " + named.orElseThrow().id() + " and advertises " + advertised + ", which from here leads to cluster "
+                throw new IOException(bootstrap + " belongs to cluster " + named.orElseThrow().id() + " and advertises " + advertised + ", which from this host connects to cluster "
                         + found.get().id() + ", so nothing was done; " + ADVICE);
             }
         }

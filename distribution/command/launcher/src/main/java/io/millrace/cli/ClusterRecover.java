@@ -13,24 +13,24 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Works on the files of a stopped node, with the code of the broker's bundle, which is loaded without the framework. */
+/** Works on a stopped node's files. Loads the code from the broker bundle without starting the OSGi framework. */
 @Command(name = "recover", sortOptions = false, mixinStandardHelpOptions = true,
-        description = {"Make a stopped node the only voter of its cluster, when more than half of the voters are lost for good.",
-            "Without --force it only says what may be lost."})
+        description = {"Make a stopped node the only voter of its cluster, after a majority of the voters is permanently lost.",
+            "Without --force, only reports what may be lost."})
 final class ClusterRecover implements Callable<Integer> {
 
     private static final String COMMAND = "io.millrace.broker.RecoveryCommand";
-    /** Kafka's classes, which the broker's bundle nests, are taken from the bundle that has them unpacked. */
+    /** The broker bundle embeds Kafka's classes as nested jars, so they are loaded from the Kafka API bundle. */
     private static final String JARS = "(slf4j-api|millrace-api|millrace-broker|millrace-kafka-api)-\\d.*\\.jar";
 
     @Option(names = "--data", paramLabel = "DIR", description = "Data directory of the node (default: $$MILLRACE_DATA, or data).")
     private Path data;
 
-    @Option(names = "--rejoin", description = "Instead, prepare this node to join its cluster again with its records: after"
-            + " a recovery on another node, or if its copy of the metadata is damaged.")
+    @Option(names = "--rejoin", description = "Prepare this node to rejoin its cluster and keep its records. Use this after"
+            + " a recovery on another node, or if its copy of the metadata is corrupt.")
     private boolean rejoin;
 
-    @Option(names = "--force", description = "Do it, and accept the loss.")
+    @Option(names = "--force", description = "Run the recovery and accept possible data loss.")
     private boolean force;
 
     @Override

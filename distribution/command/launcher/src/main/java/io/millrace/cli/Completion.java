@@ -6,14 +6,14 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "completion", mixinStandardHelpOptions = true, description = {"Print what lets a shell complete commands and options.",
-    "For this shell: source <(millrace completion bash); for all to come put that line into ~/.bashrc or ~/.zshrc."})
+@Command(name = "completion", mixinStandardHelpOptions = true, description = {"Print a shell completion script.",
+    "To enable it, run: source <(millrace completion bash). To make it permanent, add that line to ~/.bashrc or ~/.zshrc."})
 final class Completion implements Callable<Integer> {
 
     enum Shell { bash, zsh }
 
     @Parameters(paramLabel = "SHELL", description = "${COMPLETION-CANDIDATES}")
-    // The script is one for both; zsh reads it as bash does.
+    // Both shells use the same script.
     @SuppressWarnings("UnusedVariable")
     private Shell shell;
 

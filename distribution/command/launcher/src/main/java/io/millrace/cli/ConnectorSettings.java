@@ -12,16 +12,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Asks the connector's own plugin what is wrong with its settings. */
+/** Reads a connector's settings and validates them with its plugin. */
 record ConnectorSettings(Rest rest) {
 
     private static final String CLASS = "connector.class";
 
-    /** @param name null if there is none yet */
+    /** @param name null if the connector has no name yet */
     private List<Map<?, ?>> checked(String name, Map<String, String> settings) throws IOException {
         String type = settings.get(CLASS);
         if (type == null || type.isBlank()) {
-            throw new IOException(CLASS + " is not set; 'millrace connector types' shows the classes that there are");
+            throw new IOException(CLASS + " is not set; 'millrace connector types' shows the available classes");
         }
         Map<String, String> all = new HashMap<>(settings);
         all.put("name", name == null ? "unnamed" : name);
@@ -31,7 +31,7 @@ record ConnectorSettings(Rest rest) {
         return values;
     }
 
-    /** @return rows of setting and error */
+    /** @return one row per error, with the setting's name and the message */
     private static List<Map<String, Object>> errors(List<Map<?, ?>> checked) {
         List<Map<String, Object>> errors = new ArrayList<>();
         for (Map<?, ?> value : checked) {
@@ -43,17 +43,18 @@ record ConnectorSettings(Rest rest) {
     }
 
     /**
-     * Plugins take settings that they know nothing of, as some have names that are made up by their users. So these are no errors, but one that is nearly another is told.
+     * Returns a warning for each unknown setting that looks like a misspelling of a known one. Unknown settings are not
+     * errors, because some setting names are chosen by the user.
      *
-     * @param known what the plugin has names for
+     * @param known the settings that the plugin defines
      */
     static List<String> doubts(Map<String, String> settings, Set<String> known) {
         List<String> free = known.stream().filter(name -> !settings.containsKey(name)).toList();
         return settings.keySet().stream().filter(name -> !known.contains(name) && !WrongUsage.meant(name, free).isEmpty()).sorted()
-                .map(name -> "The connector knows no setting " + name + WrongUsage.meant(name, free)).toList();
+                .map(name -> "warning: unknown connector setting " + name + WrongUsage.meant(name, free)).toList();
     }
 
-    /** Says otherwise what is wrong. */
+    /** Returns whether the settings are valid, and prints any errors and warnings. */
     boolean areRight(String name, Map<String, String> settings, Output output) throws IOException {
         List<Map<?, ?>> checked = checked(name, settings);
         List<Map<String, Object>> errors = errors(checked);
@@ -77,7 +78,7 @@ record ConnectorSettings(Rest rest) {
         return settings;
     }
 
-    /** Lines of a properties file, which can be made into a connector again. */
+    /** Prints the settings as a properties file that {@code connector create} accepts. */
     static void print(Map<String, String> settings) {
         new TreeMap<>(settings).forEach((key, value) -> System.out.println(escaped(key).replace("=", "\\=").replace(":", "\\:").replace(" ", "\\ ") + "=" + escaped(value)));
     }

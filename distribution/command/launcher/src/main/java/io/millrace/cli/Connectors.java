@@ -15,10 +15,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "connector", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
-        description = "Make connectors, look at them, change, pause, resume, stop, restart or delete them.")
+        description = "List, create, configure, pause, resume, stop, restart or delete connectors.")
 final class Connectors implements Runnable {
 
-    private static final String WORDS = "Settings as KEY=VALUE, a .json or .properties file with them, or both.";
+    private static final String WORDS = "Settings as KEY=VALUE, a .json or .properties file, or both.";
     private static final String NAME = "name";
     private static final Set<String> FIELDS = Set.of(NAME, "initial_state", "initial_offsets");
 
@@ -30,7 +30,7 @@ final class Connectors implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List connectors and how they are.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List connectors and their state.")
     int list(@Mixin RestTarget target, @Mixin Output output) throws IOException {
         List<Map<?, ?>> found = new ArrayList<>();
         Table table = new Table("NAME", "TYPE", "STATE", "TASKS");
@@ -48,20 +48,20 @@ final class Connectors implements Runnable {
         return 0;
     }
 
-    @Command(name = "types", mixinStandardHelpOptions = true, description = "List the classes that connectors can be made of.")
+    @Command(name = "types", mixinStandardHelpOptions = true, description = "List the available connector classes.")
     int types(@Mixin RestTarget target, @Mixin Output output) throws IOException {
         List<Map<?, ?>> types = new ArrayList<>();
         ((List<?>) target.rest().get("/connector-plugins")).forEach(type -> types.add((Map<?, ?>) type));
         return output.rows(types, "class", "type", "version");
     }
 
-    @Command(name = "create", mixinStandardHelpOptions = true, description = "Make a connector. Its plugin checks the settings first.")
+    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a connector. Its plugin validates the settings first.")
     int create(@Mixin RestTarget target, @Mixin Output output,
-            @Parameters(paramLabel = "WORD", arity = "1..*", description = "Its name. " + WORDS) List<String> words) throws IOException {
+            @Parameters(paramLabel = "ARG", arity = "1..*", description = "The connector's name, then its settings. " + WORDS) List<String> words) throws IOException {
         Definition definition = definition(words);
         String name = definition.word(0, NAME) == null ? definition.settings().get(NAME) : definition.word(0, NAME);
         if (name == null) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "the connector has no name; write it before its settings");
+            throw new CommandLine.ParameterException(spec.commandLine(), "the connector name is missing; specify it before the settings");
         }
         Rest rest = target.rest();
         if (!new ConnectorSettings(rest).areRight(name, definition.settings(), output)) {
@@ -74,19 +74,19 @@ final class Connectors implements Runnable {
         return output.done("created " + name, row(NAME, name, "created", true));
     }
 
-    @Command(name = "validate", mixinStandardHelpOptions = true, description = "Let its plugin check the settings of a connector, and make none.")
-    int validate(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "WORD", arity = "1..*", description = WORDS) List<String> words)
+    @Command(name = "validate", mixinStandardHelpOptions = true, description = "Validate a connector's settings without creating it.")
+    int validate(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "ARG", arity = "1..*", description = WORDS) List<String> words)
             throws IOException {
         Definition definition = definition(words);
         String name = definition.word(0, NAME);
         boolean right = new ConnectorSettings(target.rest()).areRight(name, definition.settings(), output);
-        return right ? output.done("nothing is wrong", row(NAME, name, "valid", true, "errors", List.of())) : 1;
+        return right ? output.done("the settings are valid", row(NAME, name, "valid", true, "errors", List.of())) : 1;
     }
 
     @Command(name = "config", mixinStandardHelpOptions = true, description = "Show a connector's settings, or change them.")
     int config(@Mixin RestTarget target, @Mixin Output output, @Parameters(index = "0", paramLabel = "NAME") String name,
-            @Parameters(index = "1..*", paramLabel = "WORD", arity = "0..*", description = "KEY=VALUE changes a setting, a .json or .properties file all of them.") List<String> words,
-            @Option(names = "--unset", paramLabel = "KEY", description = "Take a setting away. Repeatable.") List<String> unset) throws IOException {
+            @Parameters(index = "1..*", paramLabel = "ARG", arity = "0..*", description = "KEY=VALUE changes one setting; a .json or .properties file replaces all settings.") List<String> words,
+            @Option(names = "--unset", paramLabel = "KEY", description = "Remove a setting. Repeatable.") List<String> unset) throws IOException {
         Rest rest = target.rest();
         ConnectorSettings settings = new ConnectorSettings(rest);
         Map<String, String> present = settings.of(name);
@@ -123,7 +123,7 @@ final class Connectors implements Runnable {
         return definition;
     }
 
-    @Command(name = "status", mixinStandardHelpOptions = true, description = "Say how a connector and its tasks are.")
+    @Command(name = "status", mixinStandardHelpOptions = true, description = "Show the state of a connector and its tasks.")
     int status(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name) throws IOException {
         Map<?, ?> status = (Map<?, ?>) target.rest().get("/connectors/" + Rest.encode(name) + "/status");
         if (output.isJson()) {
@@ -138,9 +138,9 @@ final class Connectors implements Runnable {
         return 0;
     }
 
-    @Command(name = "offsets", mixinStandardHelpOptions = true, description = "Show how far a connector has got, or let it begin anew.")
+    @Command(name = "offsets", mixinStandardHelpOptions = true, description = "Show or reset a connector's offsets.")
     int offsets(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--reset", description = "Forget them; the connector has to be stopped.") boolean reset) throws IOException {
+            @Option(names = "--reset", description = "Delete the offsets; the connector must be stopped.") boolean reset) throws IOException {
         String path = "/connectors/" + Rest.encode(name) + "/offsets";
         if (reset) {
             target.rest().send("DELETE", path, null);

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "consume", sortOptions = false, mixinStandardHelpOptions = true,
-        description = {"Print the records of topics, from the beginning to the end that they have.",
-            "A record is a line: its value, after its key and a tabulator if it has one. On a terminal, control characters are shown as escapes."})
+        description = {"Print the records of topics, from the beginning to the current end offset.",
+            "Each record is one line: the key and a tab (if it has a key), then the value. On a terminal, control characters are escaped."})
 final class Consume implements Callable<Integer> {
 
     @CommandLine.Spec
@@ -24,44 +24,44 @@ final class Consume implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", arity = "0..*")
     private List<String> parameters;
 
-    @Option(names = {"-t", "--topic"}, paramLabel = "TOPIC", description = "The same as the parameter.")
+    @Option(names = {"-t", "--topic"}, paramLabel = "TOPIC", description = "Alternative to the positional parameter.")
     private List<String> topicOptions;
 
-    @Option(names = {"--from", "--offset"}, paramLabel = "WHERE", defaultValue = "beginning", description = Position.WORDS + " (default: ${DEFAULT-VALUE}).")
+    @Option(names = {"--from", "--offset"}, paramLabel = "POSITION", defaultValue = "beginning", description = "Where to start: " + Position.WORDS + " (default: ${DEFAULT-VALUE}).")
     private String from;
 
-    @Option(names = "--from-beginning", description = "The default, as kafka-console-consumer spells it.")
+    @Option(names = "--from-beginning", description = "The default; accepted for compatibility with kafka-console-consumer.")
     private boolean fromBeginning;
 
-    @Option(names = {"-g", "--group"}, paramLabel = "GROUP", description = "Start at this group's offsets, where it has any, and commit what is printed. The group must have no members.")
+    @Option(names = {"-g", "--group"}, paramLabel = "GROUP", description = "Start at this group's committed offsets, if any, and commit the printed records. The group must have no active members.")
     private String group;
 
-    @Option(names = "--isolation-level", paramLabel = "LEVEL", description = "read_committed (default), or read_uncommitted to see open and aborted transactions too.")
+    @Option(names = "--isolation-level", paramLabel = "LEVEL", description = "read_committed (default), or read_uncommitted to include open and aborted transactions.")
     private String isolation;
 
-    @Option(names = "--last", paramLabel = "N", description = "Only the last N, of all partitions together.")
+    @Option(names = "--last", paramLabel = "N", description = "Only the last N records across all partitions.")
     private Integer last;
 
-    @Option(names = {"-f", "--follow"}, description = "Wait for more, until Ctrl-C, and for topics that are not there yet.")
+    @Option(names = {"-f", "--follow"}, description = "Wait for new records until Ctrl-C. Also waits for topics that do not exist yet.")
     private boolean follow;
 
-    @Option(names = {"-n", "--count", "--max-messages"}, paramLabel = "N", description = "End after N records.")
+    @Option(names = {"-n", "--count", "--max-messages"}, paramLabel = "N", description = "Exit after N records.")
     private Long count;
 
-    @Option(names = {"-k", "--key"}, description = "Only records with this key, written in the form of --key-as.")
+    @Option(names = {"-k", "--key"}, description = "Only records with this key, in the format set by --key-as.")
     private String key;
 
     @Option(names = {"-p", "--partition"}, description = "Only this partition.")
     private Integer partition;
 
-    @Option(names = "--format", paramLabel = "TEXT", description = "What to print of a record: " + RecordText.SIGNS + ".")
+    @Option(names = "--format", paramLabel = "TEXT", description = "Output format of a record: " + RecordText.SIGNS + ".")
     private String format;
 
-    @Option(names = "--key-as", paramLabel = "FORM", defaultValue = "text", description = "What keys are: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
-            + "converter: what the topic's connectors read them with, such as one for Avro.")
+    @Option(names = "--key-as", paramLabel = "TYPE", defaultValue = "text", description = "How to deserialize keys: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
+            + "converter uses the converter of the topic's connectors, such as Avro.")
     private Form keyForm;
 
-    @Option(names = "--value-as", paramLabel = "FORM", defaultValue = "text", description = "What values are, likewise.")
+    @Option(names = "--value-as", paramLabel = "TYPE", defaultValue = "text", description = "How to deserialize values; see --key-as.")
     private Form valueForm;
 
     @Mixin
@@ -75,22 +75,22 @@ final class Consume implements Callable<Integer> {
         List<String> topics = KafkaSpelling.names(spec.commandLine(), "topic", parameters, topicOptions);
         Position position = Groups.position(spec.commandLine(), from);
         if (count != null && count < 1 || last != null && last < 1) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--count and --last need a number above 0");
+            throw new CommandLine.ParameterException(spec.commandLine(), "--count and --last must be at least 1");
         }
         if (last != null && !(position instanceof Position.Beginning)) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--last and --from exclude each other");
+            throw new CommandLine.ParameterException(spec.commandLine(), "--last and --from are mutually exclusive");
         }
         if (fromBeginning && (last != null || !(position instanceof Position.Beginning))) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--from-beginning excludes --from and --last");
+            throw new CommandLine.ParameterException(spec.commandLine(), "--from-beginning cannot be combined with --from or --last");
         }
         if (group != null && last != null) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--group and --last exclude each other");
+            throw new CommandLine.ParameterException(spec.commandLine(), "--group and --last are mutually exclusive");
         }
         if (isolation != null && !isolation.matches("read_(un)?committed")) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--isolation-level is read_committed or read_uncommitted");
+            throw new CommandLine.ParameterException(spec.commandLine(), "--isolation-level must be read_committed or read_uncommitted");
         }
         if (output.isJson() && format != null) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--json and --format exclude each other");
+            throw new CommandLine.ParameterException(spec.commandLine(), "--json and --format are mutually exclusive");
         }
         RecordText text;
         KeyFilter keys;

@@ -8,8 +8,9 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Makes sure that copied records find their partitions. A topic that the copy itself creates grows as needed. An existing one never does, because that would move
- * its keys. One thread; every call blocks.
+ * Ensures that the target topic has the partitions of the copied records. A topic that the copy creates gets more
+ * partitions as needed. An existing topic never does, because that would remap its keys. Not thread-safe; all methods
+ * block.
  */
 final class CopiedPartitions implements AutoCloseable {
 
@@ -19,7 +20,7 @@ final class CopiedPartitions implements AutoCloseable {
     private final boolean isNew;
     private int count;
 
-    /** Before the first record is written. */
+    /** Must be called before the first record is written. */
     CopiedPartitions(Map<String, Object> settings, String topic, Writer writer) throws IOException, InterruptedException {
         this.admin = KafkaTarget.admin(settings);
         this.topic = topic;
@@ -44,14 +45,14 @@ final class CopiedPartitions implements AutoCloseable {
             return;
         }
         String missing = what + " is for partition " + partition + ", but " + topic + " has " + count + (count == 1 ? " partition" : " partitions");
-        String advice = "; give it as many as the source has with 'millrace topic alter' and --partitions, or choose partitions by key with --repartition";
+        String advice = "; match the source's partition count with 'millrace topic alter' and --partitions, or partition by key with --repartition";
         if (!isNew) {
             throw new IllegalArgumentException(missing + advice);
         }
         try {
             Answers.of(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partition + 1))).all());
         } catch (IOException failed) {
-            throw new IllegalArgumentException(missing + " and cannot be given more (" + failed.getMessage() + ")" + advice, failed);
+            throw new IllegalArgumentException(missing + " and adding partitions failed (" + failed.getMessage() + ")" + advice, failed);
         }
         count = partition + 1;
     }

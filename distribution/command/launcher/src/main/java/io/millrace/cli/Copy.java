@@ -17,32 +17,32 @@ import picocli.CommandLine.Parameters;
         description = "Copy a PostgreSQL, MariaDB or MySQL database, keep the copy up to date, and verify it.")
 final class Copy {
 
-    /** As for {@code millrace status}: the command worked, and found something wrong. */
+    /** The exit code if the command ran but found a problem, as for {@code millrace status}. */
     private static final int NOT_WELL = 3;
     private static final long POLL_MS = 200;
 
     /** The options of {@code create} that become settings of the copy. */
     static final class Settings {
 
-        @Option(names = "--tables", paramLabel = "TABLES", description = "Comma-separated name or schema.name; * stands for any text (default: all).")
+        @Option(names = "--tables", paramLabel = "TABLES", description = "Comma-separated name or schema.name; * is a wildcard (default: all).")
         private List<String> tables;
 
-        @Option(names = "--exclude-tables", paramLabel = "TABLES", description = "Tables to leave out, in the same form.")
+        @Option(names = "--exclude-tables", paramLabel = "TABLES", description = "Tables to exclude, in the same format.")
         private List<String> excludedTables;
 
         @Option(names = "--rename", paramLabel = "FROM=TO", description = "A table's name in the target, or schema.*=other.* for a whole schema.")
         private List<String> renames;
 
-        @Option(names = "--exclude-columns", paramLabel = "COLUMNS", description = "Comma-separated table.column to leave out.")
+        @Option(names = "--exclude-columns", paramLabel = "COLUMNS", description = "Comma-separated table.column to exclude.")
         private List<String> excludedColumns;
 
-        @Option(names = "--mask", paramLabel = "COLUMN=MASK", description = "Replace the values of table.column: null, redact, or hash (needs --set mask.secret=...).")
+        @Option(names = "--mask", paramLabel = "COLUMN=MASK", description = "Replace the values of table.column: null, redact, or hash (requires --set mask.secret=...).")
         private List<String> masks;
 
-        @Option(names = "--on-drop", paramLabel = "POLICY", description = "keep (default) archives the data of dropped tables and columns in the target; drop does not.")
+        @Option(names = "--on-drop", paramLabel = "POLICY", description = "keep (default) archives the data of dropped tables and columns in the target; drop discards it.")
         private String onDrop;
 
-        @Option(names = "--replace", description = "Replace tables that the target already has.")
+        @Option(names = "--replace", description = "Replace tables that already exist in the target.")
         private boolean replace;
 
         @Option(names = "--set-replica-identity", description = "Alter tables of a PostgreSQL source that have no usable key to REPLICA IDENTITY FULL.")
@@ -64,7 +64,7 @@ final class Copy {
             config.values().removeIf(Objects::isNull);
             for (Map.Entry<String, String> other : others.entrySet()) {
                 if (config.put(other.getKey(), other.getValue()) != null) {
-                    throw new IOException(other.getKey() + " is given twice; leave it out of --set");
+                    throw new IOException(other.getKey() + " is specified twice; remove it from --set");
                 }
             }
             return config;
@@ -79,7 +79,7 @@ final class Copy {
             description = "Check both databases, then copy the schema and the rows, and follow all changes.")
     int create(@Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "SOURCE", description = "postgresql://, mariadb:// or mysql://user:password@host:port/database") String source,
-            @Parameters(paramLabel = "TARGET", description = "An existing database, in the same form.") String destination, @Mixin Settings settings,
+            @Parameters(paramLabel = "TARGET", description = "An existing database, in the same format.") String destination, @Mixin Settings settings,
             @Option(names = "--check", description = "Only check; exit code 3 if the copy could not be created.") boolean check, @Mixin RestTarget target,
             @Mixin Output output) throws IOException {
         Map<?, ?> found = (Map<?, ?>) target.rest().sendJson("POST", "/copies", Map.of("name", name, "config", settings.toConfig(source, destination), "check_only", check));
@@ -101,7 +101,7 @@ final class Copy {
         return output.rows(maps(target.rest().get("/copies")), "name", "state", "healthy", "lag_seconds", "source", "target");
     }
 
-    @Command(name = "status", mixinStandardHelpOptions = true, description = "Show each table's progress and what is wrong. Exit code 3 if anything is.")
+    @Command(name = "status", mixinStandardHelpOptions = true, description = "Show each table's progress and any problems. Exits with code 3 if there are problems.")
     int status(@Parameters(paramLabel = "NAME") String name, @Mixin RestTarget target, @Mixin Output output) throws IOException {
         Map<?, ?> status = (Map<?, ?>) target.rest().get(path(name));
         if (output.isJson()) {
@@ -113,7 +113,7 @@ final class Copy {
     }
 
     @Command(name = "verify", mixinStandardHelpOptions = true,
-            description = "Wait for the snapshots, then compare all rows of both sides at one moment, while the source is written. Exit code 3 if they differ.")
+            description = "Wait for the snapshots, then compare all rows of source and target at a consistent point while writes continue. Exits with code 3 if they differ.")
     int verify(@Parameters(paramLabel = "NAME") String name, @Option(names = "--repair", description = "Copy tables that differ again, then compare them again.") boolean repair,
             @Mixin RestTarget target, @Mixin Output output) throws IOException, InterruptedException {
         Map<?, ?> result = run(target.rest(), name, repair ? "repair" : "verify");
@@ -122,16 +122,16 @@ final class Copy {
         return equal ? 0 : NOT_WELL;
     }
 
-    @Command(name = "cutover", mixinStandardHelpOptions = true, description = {"After the source's writers have stopped: verify, set sequences, add foreign keys and remove the slot.",
-        "Exit code 3 if the sides differ or a foreign key could not be added."})
+    @Command(name = "cutover", mixinStandardHelpOptions = true, description = {"Finish a migration after writes to the source have stopped: verify, set sequences, add foreign keys and drop the replication slot.",
+        "Exits with code 3 if source and target differ or a foreign key could not be added."})
     int cutover(@Parameters(paramLabel = "NAME") String name, @Mixin RestTarget target, @Mixin Output output) throws IOException, InterruptedException {
         Map<?, ?> result = run(target.rest(), name, "cutover");
         boolean done = Boolean.TRUE.equals(result.get("cut_over"));
-        printResult(result, output, done ? "the target is ready to be written, and no longer follows the source" : "source and target differ, so nothing was changed; the copy continues");
+        printResult(result, output, done ? "the target is ready for writes and no longer follows the source" : "source and target differ, so nothing was changed; the copy continues");
         return done && ((List<?>) result.get("warnings")).isEmpty() ? 0 : NOT_WELL;
     }
 
-    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Stop a copy and remove its slot, publication and topic. The target's tables stay.")
+    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Stop a copy and remove its replication slot, publication and topic. The target tables are kept.")
     int delete(@Parameters(paramLabel = "NAME") String name, @Mixin RestTarget target, @Mixin Output output) throws IOException {
         Map<?, ?> result = (Map<?, ?>) target.rest().send("DELETE", path(name), null);
         if (!output.isJson()) {

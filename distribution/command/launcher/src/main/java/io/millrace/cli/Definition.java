@@ -14,17 +14,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What people say a connector or job shall be, in words of a command line: a file, settings of the form KEY=VALUE that win over the file's,
- * and other words, such as its name.
+ * A connector or job definition from the command line: an optional file, KEY=VALUE settings that override the file's,
+ * and positional arguments such as the name.
  *
- * @param fields of the file besides its settings
- * @param hasFile whether the settings are whole, rather than changes
+ * @param fields the file's fields other than the settings
+ * @param hasFile whether a file was given, so that the settings are complete rather than a set of changes
  */
 record Definition(List<String> words, Map<String, Object> fields, Map<String, String> settings, boolean hasFile) {
 
     private static final String SETTINGS = "config";
 
-    /** @param known names of fields that are no settings; a file that has none but settings is one, too */
+    /** @param fieldNames the top-level fields that are not settings; a file may also be a flat map of settings */
     static Definition of(List<String> typed, Set<String> known) throws IOException {
         List<String> words = new ArrayList<>();
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -33,7 +33,7 @@ record Definition(List<String> words, Map<String, Object> fields, Map<String, St
         for (String word : typed) {
             if (isFile(word)) {
                 if (hasFile) {
-                    throw new IOException("one file at a time; " + word + " is the second");
+                    throw new IOException("only one file is allowed, and " + word + " is the second");
                 }
                 hasFile = true;
                 read(Path.of(word), known, fields, settings);
@@ -60,13 +60,13 @@ record Definition(List<String> words, Map<String, Object> fields, Map<String, St
         try {
             text = TextFile.read(file);
         } catch (NoSuchFileException _) {
-            throw new IOException("there is no file " + file);
+            throw new IOException("file " + file + " does not exist");
         }
         Map<String, Object> all = new LinkedHashMap<>();
         try {
             if (file.toString().toLowerCase(Locale.ROOT).endsWith(".json")) {
                 if (!(Json.read(text.content()) instanceof Map<?, ?> object)) {
-                    throw new IOException("it is no object of the form {\"name\": ..., \"config\": {...}}");
+                    throw new IOException("expected a JSON object of the form {\"name\": ..., \"config\": {...}}");
                 }
                 object.forEach((key, value) -> all.put(key.toString(), value));
             } else {
@@ -90,12 +90,12 @@ record Definition(List<String> words, Map<String, Object> fields, Map<String, St
         }
     }
 
-    /** All settings are texts; a list is what people may write for one. */
+    /** Converts a JSON value to a setting's string value. A list becomes a comma-separated string. */
     private static String setting(Object value) {
         return value == null ? null : value instanceof List<?> items ? items.stream().map(String::valueOf).collect(Collectors.joining(",")) : value.toString();
     }
 
-    /** @return the word at that place, or else the field; null if there is neither */
+    /** @return the positional argument at that index, or else the file's field; null if there is neither */
     String word(int index, String field) {
         return index < words.size() ? words.get(index) : fields.get(field) == null ? null : fields.get(field).toString();
     }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
 /** Hands over to the demo, which is on the class path only when {@code bin/millrace} runs it. */
-@Command(name = "demo", description = "Capture a real PostgreSQL, count its orders in windows, write the result back. See demo --help.")
+@Command(name = "demo", description = "Capture changes from PostgreSQL, count orders in windows, and write the results back. See demo --help.")
 final class Demo implements Callable<Integer> {
 
     private static final String CLASS = "io.millrace.demo.Demo";

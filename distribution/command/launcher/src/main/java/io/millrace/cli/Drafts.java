@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records as somebody typed them, on their way to a writer that takes bytes. Those for converters go to the node together. One thread. */
+/**
+ * Serializes input records and passes them to a writer. Records that need a converter are sent to the node in batches.
+ * Not thread-safe.
+ */
 final class Drafts {
 
-    /** A request is smaller than what a node takes, unless one record is not. */
+    /** Keeps a request below the node's size limit, unless a single record exceeds it. */
     private static final int MOST_BYTES = 256 << 10;
 
     private final Writer writer;
@@ -20,7 +23,7 @@ final class Drafts {
     private final List<Draft> waiting = new ArrayList<>();
     private int bytes;
 
-    /** @param converters null if neither keys nor values are for one */
+    /** @param converters null if neither keys nor values use a converter */
     Drafts(Writer writer, String topic, Form keys, Form values, TopicConverters converters) {
         this.writer = writer;
         this.topic = topic;
@@ -30,9 +33,9 @@ final class Drafts {
     }
 
     /**
-     * With a converter at the next {@link #flush} at the latest.
+     * Writes a record. If it needs a converter, it may be buffered until the next {@link #flush}.
      *
-     * @throws IllegalArgumentException if the key or the value is not of its form
+     * @throws IllegalArgumentException if the key or the value is not valid for its type
      */
     void write(Draft typed) throws IOException {
         Draft draft;
@@ -55,7 +58,7 @@ final class Drafts {
 
     void flush() throws IOException {
         if (!waiting.isEmpty()) {
-            // The newest record of the topic has the schema, and may be one of those before.
+            // The schema comes from the topic's newest record, which may still be in the producer's buffer.
             writer.finish();
             List<Draft> drafts = List.copyOf(waiting);
             waiting.clear();

@@ -32,12 +32,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "group", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
-        description = "List consumer groups, see how far behind they are, move or delete them.")
+        description = "List, describe or delete consumer groups, or reset their offsets.")
 final class Groups implements Runnable {
 
     private static final Comparator<TopicPartition> ORDER = Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
-    private static final String SAME = "The same as the parameter.";
+    private static final String SAME = "Alternative to the positional parameter.";
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -47,7 +47,7 @@ final class Groups implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List groups. LAG is how many offsets are behind the group in all its partitions.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List consumer groups. LAG is the total over all partitions of the group.")
     int list(@Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
         try (Admin admin = target.admin()) {
             List<String> names = names(admin);
@@ -70,13 +70,13 @@ final class Groups implements Runnable {
         }
     }
 
-    /** Groups that share work otherwise, such as those of Connect workers, have no offsets. */
+    /** Lists consumer groups only. Groups with other protocols, such as those of Connect workers, have no offsets. */
     private static List<String> names(Admin admin) throws IOException, InterruptedException {
         return Answers.of(admin.listGroups().all()).stream().filter(group -> group.protocol().isEmpty() || group.protocol().equals("consumer"))
                 .map(GroupListing::groupId).sorted().toList();
     }
 
-    /** Of those partitions that there still are. */
+    /** Returns the end offsets of those partitions that still exist and have a leader. */
     private static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions) throws IOException, InterruptedException {
         Collection<String> known = Answers.of(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         Collection<String> topics = partitions.stream().map(TopicPartition::topic).distinct().filter(known::contains).toList();
@@ -85,7 +85,7 @@ final class Groups implements Runnable {
         return Offsets.of(admin).end(led);
     }
 
-    @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show where a group is in each partition, and who reads it.")
+    @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show a group's committed offset, lag and consumer for each partition.")
     int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..1") String parameter,
             @Option(names = "--group", paramLabel = "GROUP", description = SAME) String option) throws IOException, InterruptedException {
         String name = KafkaSpelling.name(spec.subcommands().get("describe"), "group", parameter, option);
@@ -109,32 +109,32 @@ final class Groups implements Runnable {
                 return output.whole(row("name", name, "state", group.groupState().toString(), "members", group.members().size(), "partitions", rows));
             }
             System.out.println(name + ": " + group.groupState() + ", members: " + group.members().size());
-            return output.rows(rows, "topic", "partition", "offset", "end", "lag", "client", "host");
+            return output.rows(rows, Map.of("offset", "CURRENT OFFSET", "end", "END OFFSET", "client", "CLIENT ID"), "topic", "partition", "offset", "end", "lag", "client", "host");
         }
     }
 
     @Command(name = "reset", mixinStandardHelpOptions = true,
-            description = "Let a group go on elsewhere. Its members have to be stopped. A group that is not there is made, for the topics that are named.")
+            description = "Reset a group's offsets. The group must have no active members. A group that does not exist is created with offsets for the given topics.")
     int reset(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..1") String parameter,
             @Option(names = "--group", paramLabel = "GROUP", description = SAME) String option, @Mixin ResetTarget to,
-            @Option(names = "--topic", paramLabel = "TOPIC", description = "Only there, or only in some partitions, as in orders:0,2 (default: all that the group has read). Repeatable.")
+            @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic, or some of its partitions, as in orders:0,2 (default: all partitions with committed offsets). Repeatable.")
             List<String> topics,
             @Option(names = "--all-topics", hidden = true) boolean allTopics) throws IOException, InterruptedException {
         CommandLine line = spec.subcommands().get("reset");
         String name = KafkaSpelling.name(line, "group", parameter, option);
         if (allTopics && topics != null) {
-            throw new CommandLine.ParameterException(line, "--all-topics and --topic exclude each other");
+            throw new CommandLine.ParameterException(line, "--all-topics and --topic are mutually exclusive");
         }
         Position position = to.position(line);
         boolean dry = to.isDryRun();
         try (Admin admin = target.admin()) {
             int members = members(admin, name);
             if (members > 0 && !dry) {
-                throw new IOException("group " + name + " is in use by " + members + (members == 1 ? " member; stop it" : " members; stop them") + " first");
+                throw new IOException("group " + name + " has " + members + (members == 1 ? " active member; stop it" : " active members; stop them") + " first");
             }
             Map<TopicPartition, OffsetAndMetadata> committed = Answers.of(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata());
             if (topics == null && committed.isEmpty()) {
-                throw names(admin).contains(name) ? new IOException("group " + name + " has not read anything yet; say with --topic where to move it")
+                throw names(admin).contains(name) ? new IOException("group " + name + " has no committed offsets; specify the topics with --topic")
                         : Answers.absent("group", name, names(admin));
             }
             Collection<TopicPartition> partitions = new TreeSet<>(ORDER);
@@ -155,11 +155,11 @@ final class Groups implements Runnable {
             if (to.awaitsExecute()) {
                 System.err.println("nothing was changed; as with kafka-consumer-groups, add --execute");
             }
-            return output.rows(rows, "topic", "partition", "before", "offset");
+            return output.rows(rows, Map.of("before", "OLD OFFSET", "offset", "NEW OFFSET"), "topic", "partition", "before", "offset");
         }
     }
 
-    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete groups and where they are.")
+    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete groups and their committed offsets.")
     int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..*") List<String> parameters,
             @Option(names = "--group", paramLabel = "GROUP", description = SAME) List<String> options) throws IOException, InterruptedException {
         List<String> names = KafkaSpelling.names(spec.subcommands().get("delete"), "group", parameters, options);
@@ -195,7 +195,7 @@ final class Groups implements Runnable {
             }
             for (String number : parts[1].split(",", -1)) {
                 partitions.add(led.stream().filter(partition -> Integer.toString(partition.partition()).equals(number.strip())).findFirst()
-                        .orElseThrow(() -> new IOException("topic " + parts[0] + " has no partition '" + number + "' with a leader; 'millrace topic describe " + parts[0] + "' shows them")));
+                        .orElseThrow(() -> new IOException("topic " + parts[0] + " has no partition '" + number + "' with a leader; 'millrace topic describe " + parts[0] + "' shows its partitions")));
             }
         }
         return partitions;

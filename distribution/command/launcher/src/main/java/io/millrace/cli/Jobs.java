@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "job", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
-        description = "Make stream jobs of the running platform, look at them, restart or delete them.")
+        description = "List, create, inspect, restart or delete stream jobs.")
 final class Jobs implements Runnable {
 
     private static final String NAME = "name";
@@ -28,30 +28,30 @@ final class Jobs implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List jobs and how they are.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List jobs and their state.")
     int list(@Mixin RestTarget target, @Mixin Output output) throws IOException {
         List<Map<?, ?>> jobs = new ArrayList<>();
         ((List<?>) target.rest().get("/jobs")).forEach(job -> jobs.add((Map<?, ?>) job));
         return output.rows(jobs, NAME, CLASS, "state", "records_per_second", "lag", "detail");
     }
 
-    @Command(name = "create", mixinStandardHelpOptions = true, description = "Make a job of a class that a plugin has, and start it.")
-    int create(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "WORD", arity = "1..*",
-            description = "Its name and its class, settings as KEY=VALUE; or a .json file that has them.") List<String> words) throws IOException {
+    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create and start a job from a class in an installed plugin.")
+    int create(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "ARG", arity = "1..*",
+            description = "The job's name, its class and settings as KEY=VALUE, or a .json file with these.") List<String> words) throws IOException {
         Definition definition = Definition.of(words, Set.of(NAME, CLASS));
         String name = definition.word(0, NAME);
         String type = definition.word(1, CLASS);
         if (name == null || type == null || definition.words().size() > 2) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "write the job's name and its class, such as: job create wordcount WordCount");
+            throw new CommandLine.ParameterException(spec.commandLine(), "specify the job's name and class, such as: job create wordcount WordCount");
         }
         Map<?, ?> job = (Map<?, ?>) target.rest().sendJson("POST", "/jobs", row(NAME, name, CLASS, type, "config", definition.settings()));
         Object detail = job.get("detail");
         return output.done("created " + name + ", " + job.get("state") + (detail == null || detail.toString().isEmpty() ? "" : ": " + detail), job);
     }
 
-    @Command(name = "plan", mixinStandardHelpOptions = true, description = "Show what a job does: its topics, steps and stores.")
+    @Command(name = "plan", mixinStandardHelpOptions = true, description = "Show a job's topology: its topics, processors and state stores.")
     int plan(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--mermaid", description = "As a drawing in the language of Mermaid.") boolean drawn) throws IOException {
+            @Option(names = "--mermaid", description = "Print a Mermaid diagram.") boolean drawn) throws IOException {
         Object plan = target.rest().get("/jobs/" + Rest.encode(name) + "/plan" + (drawn ? "?format=mermaid" : ""));
         if (output.isJson()) {
             return output.whole(row(NAME, name, "plan", plan));
@@ -60,7 +60,7 @@ final class Jobs implements Runnable {
         return 0;
     }
 
-    @Command(name = "store", mixinStandardHelpOptions = true, description = "Ask one of a job's stores for a key.")
+    @Command(name = "store", mixinStandardHelpOptions = true, description = "Look up a key in one of a job's state stores.")
     int store(@Mixin RestTarget target, @Mixin Output output, @Parameters(index = "0", paramLabel = "NAME") String name,
             @Parameters(index = "1", paramLabel = "STORE") String store, @Parameters(index = "2", paramLabel = "KEY") String key) throws IOException {
         Map<?, ?> answer = (Map<?, ?>) target.rest().get("/jobs/" + Rest.encode(name) + "/stores/" + Rest.encode(store) + "?key=" + Rest.encode(key));

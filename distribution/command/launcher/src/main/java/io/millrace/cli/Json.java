@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** JSON as maps, lists, strings, numbers and booleans: objects are not bound to classes here, which takes longer to load than to do. */
+/** Reads and writes JSON as maps, lists, strings, numbers and booleans. Data binding would take too long to load. */
 final class Json {
 
     private static final JsonFactory FACTORY = JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).enable(JsonReadFeature.ALLOW_YAML_COMMENTS)
@@ -22,21 +22,21 @@ final class Json {
     private Json() {}
 
     /**
-     * The value of a text that people or programs wrote.
+     * Parses one JSON value. Comments and trailing commas are allowed.
      *
-     * @return null for nothing, too
-     * @throws IOException that says where it is broken, or goes on after the value
+     * @return null for a JSON null or empty input
+     * @throws IOException with the line number, if the text is malformed or continues after the value
      */
     static Object read(String text) throws IOException {
         try (JsonParser json = FACTORY.createParser(text)) {
             JsonToken first = json.nextToken();
             Object value = first == null ? null : value(json, first);
             if (json.nextToken() != null) {
-                throw new IOException("something follows the first value, at line " + json.currentTokenLocation().getLineNr() + "; one at a time");
+                throw new IOException("not valid JSON at line " + json.currentTokenLocation().getLineNr() + ": unexpected content after the first value");
             }
             return value;
         } catch (JsonProcessingException broken) {
-            throw new IOException("no JSON at line " + broken.getLocation().getLineNr() + ": " + broken.getOriginalMessage().lines().findFirst().orElse(""), broken);
+            throw new IOException("not valid JSON at line " + broken.getLocation().getLineNr() + ": " + broken.getOriginalMessage().lines().findFirst().orElse(""), broken);
         }
     }
 
@@ -72,12 +72,12 @@ final class Json {
         }
     }
 
-    /** On one line. */
+    /** Formats the value on one line. */
     static String line(Object value) {
         return text(value, false);
     }
 
-    /** As people read it. */
+    /** Pretty-prints the value. */
     static String indented(Object value) {
         return text(value, true);
     }

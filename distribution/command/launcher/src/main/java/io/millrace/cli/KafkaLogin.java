@@ -11,15 +11,15 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * Turns {@code --user} and {@code --ca} into the settings of a Kafka client.
  *
- * @param user      NAME:PASSWORD; null for none
- * @param authority PEM file of the certificate authority; null for those that Java trusts
+ * @param user NAME:PASSWORD; null for none
+ * @param caFile the CA certificate in PEM format; null for the JVM's default trust store
  */
 record KafkaLogin(String user, String authority) {
 
     /** In order of preference. PLAIN sends the password itself, so it is used over TLS only. */
     private static final List<String> MECHANISMS = List.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
 
-    /** What a listener wants of its clients. */
+    /** The security that a listener requires. */
     record Listener(Address address, boolean isEncrypted, List<String> mechanisms) {}
 
     boolean isGiven() {
@@ -27,9 +27,9 @@ record KafkaLogin(String user, String authority) {
     }
 
     /**
-     * Asks the listener what it wants. Blocks.
+     * Detects whether the listener uses TLS and which SASL mechanisms it offers. Blocks.
      *
-     * @param expectsTls whether to try TLS first; the wrong attempt leaves a warning in the broker's log
+     * @param expectsTls whether to try TLS first; a wrong guess leaves a warning in the broker's log
      */
     Listener probe(Address address, boolean expectsTls) throws IOException {
         for (boolean tls : List.of(expectsTls, !expectsTls)) {
@@ -40,10 +40,10 @@ record KafkaLogin(String user, String authority) {
                 return new Listener(address, tls, offered.get());
             }
         }
-        throw new IOException(address + " does not answer as a Kafka listener; if it needs a client certificate, name a properties file with --client-config");
+        throw new IOException(address + " does not respond like a Kafka listener; if it requires a client certificate, pass a properties file with --client-config");
     }
 
-    /** @throws IOException if the user and the certificate authority are not enough for that listener */
+    /** @throws IOException if the user and the CA certificate are not sufficient for that listener */
     Map<String, String> settings(Listener listener) throws IOException {
         Map<String, String> settings = new HashMap<>();
         boolean logsIn = !listener.mechanisms().isEmpty();
@@ -56,15 +56,15 @@ record KafkaLogin(String user, String authority) {
             return settings;
         }
         if (!listener.isEncrypted() && authority != null) {
-            throw new IOException(listener.address() + " is not encrypted, although --ca is given; to log in without TLS, name a properties file with --client-config");
+            throw new IOException(listener.address() + " is not encrypted, but --ca is given; to authenticate without TLS, pass a properties file with --client-config");
         }
         int colon = user == null ? -1 : user.indexOf(':');
         if (colon < 1) {
-            throw new IOException(listener.address() + " requires a login; give --user NAME:PASSWORD, or a properties file with --client-config");
+            throw new IOException(listener.address() + " requires authentication; pass --user NAME:PASSWORD, or a properties file with --client-config");
         }
         String mechanism = MECHANISMS.stream().filter(listener.mechanisms()::contains).filter(name -> listener.isEncrypted() || !name.equals("PLAIN")).findFirst()
                 .orElseThrow(() -> new IOException(listener.address() + " offers only " + String.join(", ", listener.mechanisms())
-                        + ", and --user needs SCRAM, or PLAIN over TLS; name a properties file with --client-config"));
+                        + ", but --user requires SCRAM, or PLAIN over TLS; pass a properties file with --client-config"));
         String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
         settings.put("sasl.mechanism", mechanism);
         settings.put("sasl.jaas.config", "org.apache.kafka.common.security." + module + " required username=" + quoted(user.substring(0, colon))
@@ -76,9 +76,9 @@ record KafkaLogin(String user, String authority) {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r") + '"';
     }
 
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
-        return "KafkaLogin[authority=" + authority + "]";
+        return "KafkaCredentials[caFile=" + authority + "]";
     }
 }

@@ -6,10 +6,10 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** How users of Kafka's scripts say things: actions as options, and names after {@code --topic} or {@code --group}. */
+/** Accepts the syntax of Kafka's tools: actions as options, and names after {@code --topic} or {@code --group}. */
 final class KafkaSpelling {
 
-    /** By command: the option of Kafka's script, and the subcommand that does the same. */
+    /** For each command, maps an option of Kafka's tool to the equivalent subcommand. */
     private static final Map<String, Map<String, String>> ACTIONS = Map.of(
             "topic", Map.of("--list", "list", "--create", "create", "--describe", "describe", "--alter", "alter", "--delete", "delete"),
             "group", Map.of("--list", "list", "--describe", "describe", "--reset-offsets", "reset", "--delete", "delete"),
@@ -17,7 +17,7 @@ final class KafkaSpelling {
 
     private KafkaSpelling() {}
 
-    /** Turns {@code topic --bootstrap-server B --list} into {@code topic list --bootstrap-server B}; leaves everything else as it is. */
+    /** Rewrites {@code topic --list} as {@code topic list}, wherever the option is. Leaves other arguments as is. */
     static String[] withSubcommand(String... arguments) {
         Map<String, String> actions = arguments.length > 1 && arguments[1].startsWith("-") ? ACTIONS.get(arguments[0]) : null;
         for (int i = 1; actions != null && i < arguments.length; i++) {
@@ -31,21 +31,21 @@ final class KafkaSpelling {
     }
 
     /**
-     * The names that are given as parameters or by an option; either list may be null.
+     * Returns the names given as positional parameters or with an option. Either list may be null.
      *
-     * @param kind such as topic
+     * @param kind the resource type, such as {@code topic}
      * @throws ParameterException if there are none
      */
     static List<String> names(CommandLine line, String kind, List<String> parameters, List<String> options) {
         List<String> names = new ArrayList<>(parameters == null ? List.of() : parameters);
         names.addAll(options == null ? List.of() : options);
         if (names.isEmpty()) {
-            throw new ParameterException(line, "the " + kind + " is missing; give its name, alone or after --" + kind);
+            throw new ParameterException(line, "the " + kind + " is missing; pass its name as a parameter or with --" + kind);
         }
         return names.stream().distinct().toList();
     }
 
-    /** As {@link #names}, for commands that take exactly one. */
+    /** Like {@link #names}, for commands that take exactly one name. */
     static String name(CommandLine line, String kind, String parameter, String option) {
         List<String> names = names(line, kind, parameter == null ? null : List.of(parameter), option == null ? null : List.of(option));
         if (names.size() > 1) {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The Kafka cluster that a command is a client of: the running platform, or any other one that is named. */
+/** The Kafka cluster that a command connects to: that of a running node, or any cluster given by its address. */
 final class KafkaTarget {
 
     static final String CLIENT_ID = "millrace-cli";
@@ -32,16 +32,16 @@ final class KafkaTarget {
     private RestTarget node;
 
     @Option(names = {"-b", "--bootstrap", "--bootstrap-server", "--broker-list"}, paramLabel = "HOST:PORT",
-            description = "Any Kafka cluster instead: one or more of its brokers, separated by commas.")
+            description = "Connect to any Kafka cluster instead: a comma-separated list of brokers.")
     private String bootstrap;
 
     @Option(names = {"--client-config", "--command-config", "--consumer.config", "--producer.config"}, paramLabel = "FILE", defaultValue = "${env:MILLRACE_CLIENT_CONFIG}",
-            description = "Properties file with settings of Kafka's clients, such as those for TLS and passwords (default: $$MILLRACE_CLIENT_CONFIG).")
+            description = "Properties file with Kafka client settings, such as for TLS and SASL (default: $$MILLRACE_CLIENT_CONFIG).")
     private Path config;
 
-    /** Whether the node serves converters for a cluster that is named separately, and need not be its own. */
+    /** Whether the node is used for its converters. The Kafka cluster may then be another one than the node's. */
     private boolean lendsConverters;
-    /** Null until it is asked for. */
+    /** Null until it is fetched. */
     private NodeCluster cluster;
     /** Whether the address came from the user rather than from a node. */
     private boolean isBrokerNamed;
@@ -58,35 +58,42 @@ final class KafkaTarget {
         }
     }
 
-    /** @throws IOException if it is no platform of ours, or none answers */
+    /**
+     * Returns the node whose converters are used.
+     *
+     * @throws IOException if only a broker is specified, or no node is running
+     */
     Rest node() throws IOException {
         if (bootstrap != null && !node.isNamed()) {
-            throw new IOException("converters are plugins of a running Millrace; name one with --url in the place of --bootstrap, or beside it");
+            throw new IOException("converters require a running Millrace node; pass --url instead of or in addition to --bootstrap");
         }
         lendsConverters = true;
         return node.rest();
     }
 
-    /** For commands that use REST and the Kafka protocol, both of one cluster. */
+    /** Returns the node for commands that use both REST and the Kafka protocol on the same cluster. */
     Rest ownNode() throws IOException {
         if (bootstrap != null && !node.isNamed()) {
-            throw new IOException("this command needs a running Millrace; name one with --url instead of --bootstrap, or beside it");
+            throw new IOException("this command requires a running Millrace node; pass --url instead of or in addition to --bootstrap");
         }
         return node.rest();
     }
 
-    /** A client of the cluster of {@link #ownNode}, whatever address the client's settings name. */
+    /** Returns an admin client for the node's cluster, ignoring bootstrap servers in the client settings file. */
     Admin ownAdmin() throws IOException {
         return admin(settings(false));
     }
 
-    /** After {@link #settings}: the topics of a node that runs on an external Kafka, which treats them like any others. */
+    /**
+     * Returns the internal topics of a node that runs on an external Kafka cluster, which does not mark them as
+     * internal. Must be called after {@link #settings}.
+     */
     Set<String> unmarkedInternalTopics() throws IOException {
         NodeCluster known = cluster != null || isBrokerNamed || node.url().isPresent() ? cluster : localCluster();
         return known == null ? Set.of() : known.unmarkedInternalTopics(node.rest());
     }
 
-    /** @return null if no node runs on this machine, or its REST API is closed to this system user */
+    /** @return null if no node runs on this host, or this OS user has no access to its REST API */
     private NodeCluster localCluster() {
         try {
             return node.target().find().isPresent() ? NodeCluster.of(node.rest()) : null;
@@ -96,16 +103,16 @@ final class KafkaTarget {
     }
 
     /**
-     * What every client is given; the user's file wins. Blocks.
+     * Returns the settings for every Kafka client. The user's settings file overrides the defaults. Blocks.
      *
-     * @throws IOException also if the address leads to another cluster than the one that is named
+     * @throws IOException also if the address connects to a different cluster than the intended one
      */
     Map<String, Object> settings() throws IOException {
         return settings(true);
     }
 
     private Map<String, Object> settings(boolean mayUseConfiguredServers) throws IOException {
-        // The clients' own logging has nobody to talk to here: what matters comes as an exception.
+        // Disable the clients' logging: relevant failures arrive as exceptions.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         Map<String, Object> settings = new HashMap<>(Map.of("client.id", CLIENT_ID, "metric.reporters", "", "enable.metrics.push", "false",
@@ -131,7 +138,7 @@ final class KafkaTarget {
         return settings;
     }
 
-    /** The environment's login is for Millrace nodes; a broker that is named gets only what the command line says. */
+    /** Credentials from environment variables are for Millrace nodes only, never for a broker given by its address. */
     private Map<String, String> login(Address server) throws IOException {
         boolean isByUrl = node.url().isPresent() && (!isBrokerNamed || node.isNamed());
         KafkaLogin login = node.kafkaLogin(isByUrl || !isBrokerNamed && node.target().find().isEmpty());
@@ -144,14 +151,14 @@ final class KafkaTarget {
         Map<String, String> settings = login.settings(listener);
         if (!listener.isEncrypted() && login.authority() != null) {
             if (isBrokerNamed && !isByUrl) {
-                throw new IOException(server + " is not encrypted, although --ca is given; leave out --ca, or name the cluster's TLS listener");
+                throw new IOException(server + " is not encrypted, but --ca is given; remove --ca, or use the cluster's TLS listener");
             }
-            System.err.println("warning: the Kafka listener " + server + " is not encrypted and needs no login; --user and --ca apply to REST only");
+            System.err.println("warning: the Kafka listener " + server + " is not encrypted and requires no authentication; --user and --ca apply to REST only");
         }
         return settings;
     }
 
-    /** Where clients of the user's own node log in, whoever made it so has a file that this takes. */
+    /** Returns the admin client settings that {@code millrace secure} wrote, if the local node is secured. */
     private Map<String, String> administrator() throws IOException {
         Optional<Instance> started = bootstrap != null || node.url().isPresent() ? Optional.empty() : node.target().find();
         if (started.isEmpty() || !RestLogin.isNeededOn(node.target().data())) {
@@ -159,12 +166,12 @@ final class KafkaTarget {
         }
         Path file = started.get().etc().orElseGet(() -> Distribution.home().resolve("etc")).resolve(Secure.CLIENT_FILE);
         if (!Files.isReadable(file)) {
-            // A Connect worker's file can put a login on REST alone.
+            // A Connect worker's file can require authentication for REST only.
             NodeCluster local = localCluster();
             if (local != null && local.isExternal()) {
                 return Map.of();
             }
-            throw new IOException("clients of the platform on " + node.target().data() + " log in; say how with --client-config, a properties file as 'millrace secure' makes it");
+            throw new IOException("the node in " + node.target().data() + " requires authentication; pass --client-config with a properties file like the one that 'millrace secure' creates");
         }
         return file(file);
     }
@@ -173,7 +180,7 @@ final class KafkaTarget {
         try {
             return TextFile.read(config).properties();
         } catch (NoSuchFileException _) {
-            throw new IOException("there is no file " + config + ", which --client-config names");
+            throw new IOException("file " + config + " (--client-config) does not exist");
         } catch (IllegalArgumentException broken) {
             throw new IOException(config + ": " + broken.getMessage(), broken);
         }
@@ -198,12 +205,12 @@ final class KafkaTarget {
         return addresses;
     }
 
-    /** The client itself would look for them for ever. */
+    /** Fails early, because a Kafka client would retry these addresses forever. */
     private IOException unreachable(List<Address> servers) {
-        String advice = isBrokerNamed ? "; is it the address of a running broker?"
+        String advice = isBrokerNamed ? "; check that a broker is running at this address"
                 : cluster != null ? ", the Kafka address of " + node.url().orElseThrow() + "; " + ClusterIdentity.ADVICE
-                : "; start Millrace with 'millrace start --background', or name a cluster with --bootstrap";
-        return new IOException("nothing answers on " + told(servers) + advice);
+                : "; start Millrace with 'millrace start --background', or specify a cluster with --bootstrap";
+        return new IOException("cannot connect to " + told(servers) + advice);
     }
 
     private static String told(List<Address> servers) {

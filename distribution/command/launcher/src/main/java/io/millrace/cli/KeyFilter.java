@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** {@code consume --key}: the key is written in the form of {@code --key-as}. */
+/** Implements {@code consume --key}. The key is parsed as the type that {@code --key-as} sets. */
 final class KeyFilter {
 
     private final String typed;
@@ -17,9 +17,9 @@ final class KeyFilter {
     private final TopicConverters converters;
 
     /**
-     * @param typed      null for any key
-     * @param converters of keys; null unless that is the form
-     * @throws IllegalArgumentException if the key is not of that form
+     * @param keyText null to match any key
+     * @param converters the key converters; null unless the type is {@code converter}
+     * @throws IllegalArgumentException if the key is not valid for the type
      */
     KeyFilter(String typed, Form form, TopicConverters converters) {
         this.typed = typed;

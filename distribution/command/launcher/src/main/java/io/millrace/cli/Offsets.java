@@ -18,17 +18,17 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/** Where partitions begin and end, as whoever is asked sees it. Every call blocks. */
+/** Looks up the offsets of partitions with an admin client or a consumer. All methods block. */
 interface Offsets {
 
     Map<TopicPartition, Long> beginning(Collection<TopicPartition> partitions) throws IOException, InterruptedException;
 
     Map<TopicPartition, Long> end(Collection<TopicPartition> partitions) throws IOException, InterruptedException;
 
-    /** @return of partitions that have nothing as young as that a number below zero, or none */
+    /** @return a negative offset, or no entry, for a partition without a record at or after that time */
     Map<TopicPartition, Long> since(Instant time, Collection<TopicPartition> partitions) throws IOException, InterruptedException;
 
-    /** Never outside of what a partition has. */
+    /** Resolves a position to offsets, clamped to each partition's start and end offset. */
     default Map<TopicPartition, Long> at(Position position, Collection<TopicPartition> partitions) throws IOException, InterruptedException {
         Map<TopicPartition, Long> ends = end(partitions);
         return switch (position) {
@@ -76,7 +76,7 @@ interface Offsets {
         };
     }
 
-    /** Its end is before the first transaction that is open, where it has to wait. */
+    /** With {@code read_committed}, the end offset is the last stable offset: that of the first open transaction. */
     static Offsets of(Consumer<?, ?> consumer) {
         return new Offsets() {
             @Override
@@ -107,7 +107,7 @@ interface Offsets {
         };
     }
 
-    /** Those of a topic that somebody leads: nobody answers for the others. */
+    /** Returns the topic's partitions that have a leader. Offsets of the others cannot be looked up. */
     static Collection<TopicPartition> led(TopicDescription topic) {
         return topic.partitions().stream().filter(partition -> partition.leader() != null && !partition.leader().isEmpty())
                 .map(TopicPartitionInfo::partition).map(partition -> new TopicPartition(topic.name(), partition)).toList();

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** How a command tells what it found or did: to people, or to programs as JSON. */
+/** Prints a command's result as text or, with {@code --json}, as JSON. */
 final class Output {
 
     @Option(names = "--json", description = "Print JSON.")
@@ -16,12 +16,17 @@ final class Output {
         return json;
     }
 
-    /** @param fields the ones that people are shown, under the same names; programs are given all */
+    /** @param fields the table's columns, which are also their headers; JSON output has all fields */
     int rows(Collection<? extends Map<?, ?>> rows, String... fields) {
+        return rows(rows, Map.of(), fields);
+    }
+
+    /** @param headers by field, for columns whose header differs from the name of the JSON field */
+    int rows(Collection<? extends Map<?, ?>> rows, Map<String, String> headers, String... fields) {
         if (json) {
             return whole(rows);
         }
-        Table table = new Table(Arrays.stream(fields).map(field -> field.replace('_', ' ').toUpperCase(Locale.ROOT)).toArray(String[]::new));
+        Table table = new Table(Arrays.stream(fields).map(field -> headers.getOrDefault(field, field.replace('_', ' ').toUpperCase(Locale.ROOT))).toArray(String[]::new));
         rows.forEach(row -> table.row(Arrays.stream(fields).map(row::get).toArray()));
         table.print(System.out);
         return 0;
@@ -32,7 +37,7 @@ final class Output {
         return 0;
     }
 
-    /** @param fields what programs are told instead of the sentence */
+    /** @param fields printed instead of the message with {@code --json} */
     int done(String sentence, Map<?, ?> fields) {
         System.out.println(json ? Json.line(fields) : sentence);
         return 0;

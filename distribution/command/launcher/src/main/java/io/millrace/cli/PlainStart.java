@@ -6,15 +6,15 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Reads the command line of {@code start} where it is plain: known options, each once and with a value that nobody can take for something else.
- * Everything else is picocli's, mistakes and help included. A node that comes back is spared it, since it takes a tenth of the start's
- * processor time: it makes classes to read annotations with.
+ * Parses a simple {@code start} command line without picocli: known options, each given once, with unambiguous values.
+ * Everything else, including errors and help, is left to picocli. This shortens restarts: picocli generates classes to
+ * read annotations, which takes a tenth of the startup CPU time.
  */
 final class PlainStart {
 
     private PlainStart() {}
 
-    /** @return null if picocli has to look at it */
+    /** @return null if picocli must parse the arguments */
     static Start of(String... words) {
         if (words.length == 0 || !words[0].equals("start")) {
             return null;
@@ -46,12 +46,12 @@ final class PlainStart {
         return start;
     }
 
-    /** Not another option, a file of options or something in quotes. */
+    /** Returns whether the value is not another option, an argument file or quoted text. */
     private static boolean isPlain(String value) {
         return !value.isEmpty() && value.charAt(0) != '-' && value.charAt(0) != '@' && value.indexOf('"') < 0;
     }
 
-    /** {@code --once} is left out: the recorded start is to know picocli, for the other commands. */
+    /** Omits {@code --once}, so that the AOT training run loads picocli, which the other commands need. */
     private static boolean set(Start start, String option, String value) {
         try {
             switch (option) {

@@ -20,17 +20,17 @@ import picocli.CommandLine.Parameters;
 /** The plugin that a command is to hand over: where it is and what it must be. */
 final class PluginFile {
 
-    @Parameters(paramLabel = "SOURCE", description = "A file (bundle, jar, zip, tar.gz), a folder of jars, a URL (http, https, file), or Maven coordinates "
-            + "mvn:GROUP:ARTIFACT:VERSION[:CLASSIFIER[@EXTENSION]], which ~/.m2/settings.xml helps to find.")
+    @Parameters(paramLabel = "SOURCE", description = "A file (bundle, jar, zip, tar.gz), a directory of jars, a URL (http, https, file), or Maven coordinates "
+            + "mvn:GROUP:ARTIFACT:VERSION[:CLASSIFIER[@EXTENSION]], resolved using ~/.m2/settings.xml.")
     private String source;
 
-    @Option(names = "--sha256", paramLabel = "HEX", description = "Refuse the file unless it has this checksum.")
+    @Option(names = "--sha256", paramLabel = "HEX", description = "Reject the file unless it has this checksum.")
     private String sha256;
 
-    @Option(names = "--max-bytes", paramLabel = "N", defaultValue = "536870912", description = "Largest download (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--max-bytes", paramLabel = "N", defaultValue = "536870912", description = "Maximum download size (default: ${DEFAULT-VALUE}).")
     private long largestBytes;
 
-    @Option(names = "--signature", paramLabel = "FILE", description = "The signature made by 'millrace plugin sign' (default: SOURCE.sig, where it is).")
+    @Option(names = "--signature", paramLabel = "FILE", description = "The signature created by 'millrace plugin sign' (default: SOURCE.sig, if it exists).")
     private Path signature;
 
     /** What is to be done with the fetched file and its signature, which may be empty. */
@@ -64,7 +64,7 @@ final class PluginFile {
     private void check(Path file) throws IOException {
         String is = sha256(file);
         if (!is.equals(sha256.toLowerCase(Locale.ROOT))) {
-            throw new IOException(source + " has SHA-256 " + is + ", expected " + sha256 + "; it is not the file that was meant");
+            throw new IOException(source + " has SHA-256 " + is + ", expected " + sha256 + "; the file is corrupt or not the intended one");
         }
     }
 

@@ -42,9 +42,9 @@ final class PluginKey {
             Files.writeString(open, pem("PUBLIC KEY", pair.getPublic().getEncoded()), StandardOpenOption.CREATE_NEW);
             return id(pair.getPublic().getEncoded());
         } catch (FileAlreadyExistsException e) {
-            throw new IOException(e.getFile() + " exists already; choose another name", e);
+            throw new IOException(e.getFile() + " already exists; choose another name", e);
         } catch (GeneralSecurityException e) {
-            throw new IOException("no key can be made: " + e.getMessage(), e);
+            throw new IOException("cannot generate a key: " + e.getMessage(), e);
         }
     }
 
@@ -52,7 +52,7 @@ final class PluginKey {
     static Path sign(Path file, Path secret) throws IOException {
         Path open = secret.resolveSibling(secret.getFileName().toString().replaceFirst("\\.key$", "") + ".pub");
         if (!Files.isRegularFile(file)) {
-            throw new IOException(file + (Files.exists(file) ? " is a folder; pack it as zip or tar.gz first" : " does not exist"));
+            throw new IOException(file + (Files.exists(file) ? " is a directory; pack it as zip or tar.gz first" : " does not exist"));
         }
         try {
             PrivateKey key = KeyFactory.getInstance("Ed25519").generatePrivate(new PKCS8EncodedKeySpec(decoded(secret)));
@@ -62,7 +62,7 @@ final class PluginKey {
             String text = id(decoded(open)) + ":" + Base64.getEncoder().encodeToString(signer.sign());
             return Files.writeString(file.resolveSibling(file.getFileName() + ".sig"), text + "\n");
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(secret + " is no key made by 'millrace plugin key': " + e.getMessage(), e);
+            throw new IOException(secret + " is not a key created by 'millrace plugin key': " + e.getMessage(), e);
         }
     }
 

@@ -22,10 +22,10 @@ final class PluginTemplate {
 
     PluginTemplate(String name, String javaPackage, String version) throws IOException {
         if (!NAME.matcher(name).matches()) {
-            throw new IOException("'" + name + "' is no name for a plugin; take small letters, digits and '-', such as my-plugin");
+            throw new IOException("'" + name + "' is not a valid plugin name; use lowercase letters, digits and '-', such as my-plugin");
         }
         if (!PACKAGE.matcher(javaPackage).matches()) {
-            throw new IOException("'" + javaPackage + "' is no Java package; take one such as org.example");
+            throw new IOException("'" + javaPackage + "' is not a valid Java package; use a name such as org.example");
         }
         this.javaPackage = javaPackage;
         words.put("@package@", javaPackage);
@@ -49,7 +49,7 @@ final class PluginTemplate {
         if (Files.exists(folder)) {
             try (var files = Files.list(folder)) {
                 if (files.findAny().isPresent()) {
-                    throw new IOException(folder + " is not empty; name another folder");
+                    throw new IOException(folder + " is not empty; specify another directory");
                 }
             }
         }

@@ -12,9 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "plugin", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
-        description = "List, install, update, roll back or remove plugins of the running platform, at all nodes of its cluster; sign plugins.",
-        exitCodeListHeading = "Exit code:%n", exitCodeList = {"0:done", "1:not done, nothing has changed", "2:wrong usage",
-            Plugins.NOT_EVERYWHERE + ":done, but not at all nodes of the cluster; the last line says where and why"})
+        description = "List, install, update, roll back or remove plugins on all nodes of a cluster; create and sign plugins.",
+        exitCodeListHeading = "Exit code:%n", exitCodeList = {"0:success", "1:failed; nothing was changed", "2:invalid usage",
+            Plugins.NOT_EVERYWHERE + ":succeeded on some nodes only; the last line names the other nodes and the cause"})
 final class Plugins implements Runnable {
 
     static final int NOT_EVERYWHERE = 3;
@@ -37,7 +37,7 @@ final class Plugins implements Runnable {
         for (Object plugin : (List<?>) plugins) {
             Map<?, ?> fields = (Map<?, ?>) plugin;
             boolean beside = Boolean.FALSE.equals(fields.get("current"));
-            table.row(fields.get("name"), fields.get("version"), fields.get("state") + (beside ? " (beside)" : ""), fields.get("detail"));
+            table.row(fields.get("name"), fields.get("version"), fields.get("state") + (beside ? " (side by side)" : ""), fields.get("detail"));
         }
         table.print(System.out);
         return 0;
@@ -45,12 +45,12 @@ final class Plugins implements Runnable {
 
     @Command(name = "install", mixinStandardHelpOptions = true, description = "Install a bundle or a Kafka Connect plugin.")
     int install(@Mixin RestTarget target, @Mixin Output output, @Mixin PluginFile plugin,
-            @Option(names = "--beside", description = "As one more version of its plugin, for connectors that ask for that version.") boolean beside)
+            @Option(names = "--beside", description = "Install side by side with the current version, for connectors that request this version.") boolean beside)
             throws IOException {
         return handIn(target, output, plugin, "installed", "POST", "/plugins", beside ? "&beside=true" : "");
     }
 
-    @Command(name = "update", mixinStandardHelpOptions = true, description = "Replace a plugin by another version of it while everything runs.")
+    @Command(name = "update", mixinStandardHelpOptions = true, description = "Replace a plugin with another version without restarting the node.")
     int update(@Mixin RestTarget target, @Mixin Output output, @Parameters(index = "0", paramLabel = "NAME") String name, @Mixin PluginFile plugin)
             throws IOException {
         return handIn(target, output, plugin, "updated", "PUT", "/plugins/" + Rest.encode(name), "");
@@ -66,20 +66,20 @@ final class Plugins implements Runnable {
         });
     }
 
-    @Command(name = "rollback", mixinStandardHelpOptions = true, description = "Go back to the version before, or to one that is named, or bring a removed plugin back.")
+    @Command(name = "rollback", mixinStandardHelpOptions = true, description = "Roll back to the previous or a given version, or restore a removed plugin.")
     int rollback(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "VERSION", arity = "0..1") String version) throws IOException {
         return tell(output, "rolled back", target.rest().send("POST", "/plugins/" + Rest.encode(name) + "/rollback"
                 + (version == null ? "" : "?version=" + Rest.encode(version)), null));
     }
 
-    @Command(name = "history", mixinStandardHelpOptions = true, description = "Tell what has happened to a plugin; KEPT versions can be rolled back to.")
+    @Command(name = "history", mixinStandardHelpOptions = true, description = "Show a plugin's history. You can roll back to RETAINED versions.")
     int history(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name) throws IOException {
         Object history = target.rest().get("/plugins/" + Rest.encode(name) + "/history");
         if (output.isJson()) {
             return output.whole(history);
         }
-        Table table = new Table("AT", "WHAT", "VERSION", "KEPT", "DETAIL");
+        Table table = new Table("TIME", "ACTION", "VERSION", "RETAINED", "DETAIL");
         for (Object change : (List<?>) history) {
             Map<?, ?> fields = (Map<?, ?>) change;
             table.row(fields.get("at"), fields.get("kind").toString().toLowerCase(Locale.ROOT).replace('_', ' '), fields.get("version"),
@@ -89,7 +89,7 @@ final class Plugins implements Runnable {
         return 0;
     }
 
-    @Command(name = "events", mixinStandardHelpOptions = true, description = "Show the latest steps of operations, and with --follow those to come.")
+    @Command(name = "events", mixinStandardHelpOptions = true, description = "Show recent events of plugin operations. With --follow, wait for new ones.")
     int events(@Mixin RestTarget target, @Mixin Output output, @Option(names = {"-f", "--follow"}) boolean follow) throws IOException {
         Rest rest = target.rest();
         long last = 0;
@@ -104,8 +104,8 @@ final class Plugins implements Runnable {
     }
 
     @Command(name = "leaks", mixinStandardHelpOptions = true,
-            description = "Collect garbage and list the class loaders of removed plugins that are still in memory. Exit code 1 if there are any.")
-    int leaks(@Mixin RestTarget target, @Mixin Output output, @Option(names = "--heap-dump", description = "Write a heap dump into the data folder.") boolean dump)
+            description = "Run a garbage collection and list the class loaders of removed plugins that are still in memory. Exits with code 1 if there are any.")
+    int leaks(@Mixin RestTarget target, @Mixin Output output, @Option(names = "--heap-dump", description = "Write a heap dump into the data directory.") boolean dump)
             throws IOException {
         Map<?, ?> told = (Map<?, ?>) target.rest().send("POST", "/plugins/leaks" + (dump ? "?dump=true" : ""), null);
         List<?> unreclaimed = (List<?>) told.get("unreclaimed");
@@ -113,7 +113,7 @@ final class Plugins implements Runnable {
             output.whole(told);
             return unreclaimed.isEmpty() ? 0 : 1;
         }
-        Table table = new Table("PLUGIN", "VERSION", "GONE FOR", "LEFT BEHIND");
+        Table table = new Table("PLUGIN", "VERSION", "SINCE REMOVAL", "CLEANED UP");
         for (Object loader : unreclaimed) {
             Map<?, ?> fields = (Map<?, ?>) loader;
             table.row(fields.get("plugin"), fields.get("version"), fields.get("age_ms") + " ms", fields.get("swept"));
@@ -128,7 +128,7 @@ final class Plugins implements Runnable {
         return unreclaimed.isEmpty() ? 0 : 1;
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a plugin, or one version that is installed beside the current one.")
+    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a plugin, or one version that is installed side by side with the current one.")
     int remove(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "VERSION", arity = "0..1") String version) throws IOException {
         String path = "/plugins/" + Rest.encode(name) + (version == null ? "" : "/versions/" + Rest.encode(version));
@@ -137,27 +137,27 @@ final class Plugins implements Runnable {
         return others(answer);
     }
 
-    @Command(name = "new", mixinStandardHelpOptions = true, description = "Write a Maven project for a new plugin: code that works, a test, its packaging.")
-    int create(@Mixin Output output, @Parameters(paramLabel = "FOLDER", description = "To be made; its name is the plugin's, such as my-plugin.") Path folder,
+    @Command(name = "new", mixinStandardHelpOptions = true, description = "Generate a Maven project for a new plugin, with working code, a test and packaging.")
+    int create(@Mixin Output output, @Parameters(paramLabel = "DIR", description = "The directory to create. Its name is the plugin's name, such as my-plugin.") Path folder,
             @Option(names = "--package", paramLabel = "PACKAGE", defaultValue = "org.example", description = "Java package (default: ${DEFAULT-VALUE}).")
             String javaPackage) throws IOException {
         String version = Version.class.getPackage().getImplementationVersion();
         new PluginTemplate(folder.toAbsolutePath().normalize().getFileName().toString(), javaPackage, version == null ? "0.1.0-SNAPSHOT" : version).write(folder);
-        return output.done("a plugin that works is in " + folder + "; go there, and with MILLRACE_HOME=" + Distribution.home() + " run mvn package",
+        return output.done("created a plugin project in " + folder + "; build it there with MILLRACE_HOME=" + Distribution.home() + " mvn package",
                 Topics.row("folder", folder, "millrace_home", Distribution.home()));
     }
 
-    @Command(name = "key", mixinStandardHelpOptions = true, description = "Make a key pair that signs plugins: NAME.key and NAME.pub.")
+    @Command(name = "key", mixinStandardHelpOptions = true, description = "Create a key pair for signing plugins: NAME.key and NAME.pub.")
     int key(@Mixin Output output, @Parameters(paramLabel = "NAME") Path base) throws IOException {
         String id = PluginKey.create(base.toAbsolutePath());
-        return output.done("key " + id + " is in " + base + ".key; those who trust it put " + base + ".pub into etc/plugin-keys",
+        return output.done("key " + id + " is in " + base + ".key; to trust it, copy " + base + ".pub to etc/plugin-keys",
                 Topics.row("id", id, "private", base + ".key", "public", base + ".pub"));
     }
 
     @Command(name = "sign", mixinStandardHelpOptions = true, description = "Sign a plugin file.")
     int sign(@Mixin Output output, @Parameters(paramLabel = "FILE") Path file, @Option(names = "--key", required = true, paramLabel = "NAME.key") Path key) throws IOException {
         Object signature = PluginKey.sign(file, key.toAbsolutePath());
-        return output.done("signed in " + signature, Topics.row("file", file, "signature", signature));
+        return output.done("signature written to " + signature, Topics.row("file", file, "signature", signature));
     }
 
     private static int tell(Output output, String done, Object plugin) {

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "produce", sortOptions = false, mixinStandardHelpOptions = true,
-        description = {"Write records into a topic: the values that are given, or the lines, JSON records or CSV rows of the standard input.",
-            "It ends when all of them are acknowledged. To copy a topic: millrace consume A --json | millrace produce B --json"})
+        description = {"Write records to a topic: the given values, or lines, JSON records or CSV rows from standard input.",
+            "Exits when all records are acknowledged. To copy a topic: millrace consume A --json | millrace produce B --json"})
 final class Produce implements Callable<Integer> {
 
     static final int MOST_BYTES = 64 << 20;
@@ -35,38 +35,38 @@ final class Produce implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "TOPIC", arity = "0..1")
     private String firstParameter;
 
-    @Parameters(index = "1..*", paramLabel = "VALUE", arity = "0..*", description = "A record each; after -- also one that begins with a dash.")
+    @Parameters(index = "1..*", paramLabel = "VALUE", arity = "0..*", description = "One record per value. Put -- before values that start with a dash.")
     private List<String> values = List.of();
 
-    @Option(names = {"-t", "--topic"}, paramLabel = "TOPIC", description = "The topic; then all parameters are values.")
+    @Option(names = {"-t", "--topic"}, paramLabel = "TOPIC", description = "The topic. With this option, all positional parameters are values.")
     private String topicOption;
 
-    @Option(names = {"-k", "--key"}, description = "Key of all records.")
+    @Option(names = {"-k", "--key"}, description = "Key for all records.")
     private String key;
 
-    @Option(names = {"-K", "--key-separator"}, paramLabel = "TEXT", description = "Ends the key in each value or line, such as : in customer-7:hello, or \\t for a tab.")
+    @Option(names = {"-K", "--key-separator"}, paramLabel = "TEXT", description = "Separates key and value in each value or line, such as : in customer-7:hello, or \\t for a tab.")
     private String separator;
 
-    @Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Header of all records. Repeatable.")
+    @Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Header for all records. Repeatable.")
     private List<String> headers = List.of();
 
-    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Its whole content is one record; with --input or --csv it is read like the standard input. Repeatable.")
+    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Write the whole file as one record. With --input or --csv, read it like standard input. Repeatable.")
     private List<Path> files = List.of();
 
-    @Option(names = "--tombstone", description = "Write a record of the key without a value, which deletes the key in a compacted topic.")
+    @Option(names = "--tombstone", description = "Write a tombstone (null value) for --key, which deletes the key in a compacted topic.")
     private boolean tombstone;
 
-    @Option(names = "--key-as", paramLabel = "FORM", defaultValue = "text", description = "What keys become: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
-            + "converter: what the topic's connectors make of JSON, such as Avro, with the schema of the newest record.")
+    @Option(names = "--key-as", paramLabel = "TYPE", defaultValue = "text", description = "How to serialize keys: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
+            + "converter passes JSON to the converter of the topic's connectors, such as Avro, with the schema of the newest record.")
     private Form keyForm;
 
-    @Option(names = "--value-as", paramLabel = "FORM", defaultValue = "text", description = "What values become, likewise.")
+    @Option(names = "--value-as", paramLabel = "TYPE", defaultValue = "text", description = "How to serialize values; see --key-as.")
     private Form valueForm;
 
-    @Option(names = {"-p", "--partition"}, description = "Where to (default: by the key).")
+    @Option(names = {"-p", "--partition"}, description = "Target partition (default: chosen by key).")
     private Integer partition;
 
-    @Option(names = "--repartition", description = "JSON records: choose partitions by the keys, instead of keeping each record's own.")
+    @Option(names = "--repartition", description = "JSON records: partition by key instead of keeping each record's partition.")
     private boolean repartition;
 
     @Mixin
@@ -109,20 +109,20 @@ final class Produce implements Callable<Integer> {
     private void check(List<String> given) throws IOException {
         input.check(spec.commandLine());
         ProduceInput.Format format = input.format();
-        require(!tombstone || key != null && separator == null && given.isEmpty() && files.isEmpty(), "--tombstone needs a --key, and no value");
-        require(key == null || separator == null, "--key and --key-separator exclude each other");
+        require(!tombstone || key != null && separator == null && given.isEmpty() && files.isEmpty(), "--tombstone requires --key and takes no value");
+        require(key == null || separator == null, "--key and --key-separator are mutually exclusive");
         require(!input.isGiven() || !tombstone && given.isEmpty() && (files.isEmpty() || format != null),
-                "--input, --csv, --encoding and --keep-empty are for the standard input; name a file with --file and --input or --csv");
+                "--input, --csv, --encoding and --keep-empty apply to standard input; to read a file, use --file with --input or --csv");
         require(format != ProduceInput.Format.CSV || separator == null && (key == null || !input.hasKeyColumn()), "CSV takes its keys from either --key-column or --key");
-        require(format != ProduceInput.Format.JSON || key == null && separator == null, "JSON records have their own keys; leave out --key and --key-separator");
-        require(!repartition || partition == null && (format == ProduceInput.Format.JSON || format == null && output.isJson()), "--repartition is for JSON records, without --partition");
-        require(partition == null || partition >= 0, "--partition needs a number from 0");
+        require(format != ProduceInput.Format.JSON || key == null && separator == null, "JSON records have their own keys; remove --key and --key-separator");
+        require(!repartition || partition == null && (format == ProduceInput.Format.JSON || format == null && output.isJson()), "--repartition applies only to JSON records and cannot be combined with --partition");
+        require(partition == null || partition >= 0, "--partition must not be negative");
         for (Path file : files) {
             if (format == null ? !Files.isRegularFile(file) : !Files.exists(file) || Files.isDirectory(file)) {
-                throw new IOException("there is no file " + file);
+                throw new IOException("file " + file + " does not exist or is not a regular file");
             }
             if (format == null && Files.size(file) > MOST_BYTES) {
-                throw new IOException(file + " has " + (Files.size(file) >> 20) + " MB; a record can have " + (MOST_BYTES >> 20));
+                throw new IOException(file + " is " + (Files.size(file) >> 20) + " MB; the maximum record size is " + (MOST_BYTES >> 20) + " MB");
             }
         }
     }
@@ -154,13 +154,13 @@ final class Produce implements Callable<Integer> {
         }
         if (!tombstone && files.isEmpty() && given.isEmpty()) {
             if (Terminal.isTyped()) {
-                System.err.println("Each line is a record; Ctrl-D ends.");
+                System.err.println("Each line is a record; press Ctrl-D to finish.");
             }
             input.read(System.in, json, output.isJson() && key == null && separator == null, records);
         }
     }
 
-    /** Applies the options about keys and partitions to what is read. */
+    /** Applies the key and partition options to the input records. */
     private final class Records implements ProduceInput.Sink, AutoCloseable {
 
         private final Map<String, Object> client;
@@ -216,7 +216,7 @@ final class Produce implements Callable<Integer> {
     private Header header(String text) {
         int equals = text.indexOf('=');
         if (equals < 1) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--header " + text + " has no name; write NAME=VALUE");
+            throw new CommandLine.ParameterException(spec.commandLine(), "--header " + text + " has no name; use NAME=VALUE");
         }
         return new RecordHeader(text.substring(0, equals), bytes(text.substring(equals + 1)));
     }

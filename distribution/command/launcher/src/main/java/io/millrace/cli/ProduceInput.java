@@ -15,7 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options of {@code produce} that say what its input is, and the reading of it. */
+/** The input format options of {@code produce}, and the code that reads the input. */
 final class ProduceInput {
 
     enum Format {
@@ -27,48 +27,48 @@ final class ProduceInput {
         }
     }
 
-    /** Takes what is read. */
+    /** Receives the parsed input. */
     interface Sink {
 
-        /** A value, or a key and a value. */
+        /** Receives a line that holds a value, or a key and a value. */
         void line(String what, byte[] line) throws IOException;
 
         void row(Draft draft) throws IOException;
 
         void record(Draft draft) throws IOException, InterruptedException;
 
-        /** No more input is ready at the moment. */
+        /** Called when no more input is available without blocking. */
         void idle() throws IOException;
     }
 
-    /** A record of the largest size, as Base64 or with some escapes. */
+    /** Enough for a record of the maximum size, as Base64 or with some escapes. */
     private static final int MAX_JSON_LINE_BYTES = 2 * Produce.MOST_BYTES;
     private static final String BINARY = "binary";
 
-    @Option(names = "--input", paramLabel = "FORMAT", description = "What the input is: lines, each a value; json, records as 'millrace consume --json' prints them; "
+    @Option(names = "--input", paramLabel = "FORMAT", description = "Input format: lines (one value per line), json (records as printed by 'millrace consume --json') "
             + "or csv (default: lines, or json if --json is given and the first line is such a record).")
     private Format format;
 
-    @Option(names = "--csv", description = "The same as --input csv: the first row names the columns, and each further row becomes a JSON object of strings.")
+    @Option(names = "--csv", description = "Same as --input csv: the first row is the header, and each following row becomes a JSON object of strings.")
     private boolean csv;
 
-    @Option(names = "--key-column", paramLabel = "NAME", description = "CSV: the column that is also the key.")
+    @Option(names = "--key-column", paramLabel = "NAME", description = "CSV: the column to use as the record key.")
     private String keyColumn;
 
-    @Option(names = "--delimiter", paramLabel = "CHAR", description = "CSV: what separates fields (default: the comma, semicolon, \\t or | that the header has).")
+    @Option(names = "--delimiter", paramLabel = "CHAR", description = "CSV: the field delimiter (default: comma, semicolon, \\t or |, detected from the header).")
     private String delimiter;
 
-    @Option(names = "--skip-lines", paramLabel = "N", description = "CSV: how many lines are above the header.")
+    @Option(names = "--skip-lines", paramLabel = "N", description = "CSV: the number of lines to skip before the header.")
     private int skippedLines;
 
     @Option(names = "--keep-empty", description = "Write an empty value for an empty line, instead of skipping it.")
     private boolean keepsEmpty;
 
-    @Option(names = "--encoding", paramLabel = "NAME", description = "Of the input, such as windows-1250; it is written as UTF-8. binary converts nothing "
-            + "(default: UTF-16 and UTF-32 are recognized and converted, other bytes stay as they are).")
+    @Option(names = "--encoding", paramLabel = "NAME", description = "Input encoding, such as windows-1250; records are written as UTF-8. binary disables conversion "
+            + "(default: UTF-16 and UTF-32 are detected and converted, other input is unchanged).")
     private String encoding;
 
-    /** @return null if no option names it */
+    /** @return null if no option sets the format */
     Format format() {
         return csv ? Format.CSV : format;
     }
@@ -84,22 +84,22 @@ final class ProduceInput {
 
     void check(CommandLine line) {
         if (csv && format != null && format != Format.CSV) {
-            throw new ParameterException(line, "--csv and --input " + format + " exclude each other");
+            throw new ParameterException(line, "--csv and --input " + format + " are mutually exclusive");
         }
         if (format() != Format.CSV && (keyColumn != null || delimiter != null || skippedLines != 0)) {
-            throw new ParameterException(line, "--key-column, --delimiter and --skip-lines need --csv");
+            throw new ParameterException(line, "--key-column, --delimiter and --skip-lines require --csv");
         }
         if (keepsEmpty && format() != null && format() != Format.LINES) {
             throw new ParameterException(line, "--keep-empty applies only to --input lines");
         }
         byte[] sign = delimiter == null ? new byte[] {','} : KeySeparator.unescape(delimiter);
         if (sign.length != 1 || sign[0] <= 0 || "\"\r\n".indexOf(sign[0]) >= 0 || skippedLines < 0) {
-            throw new ParameterException(line, skippedLines < 0 ? "--skip-lines needs a number from 0" : "--delimiter needs one ASCII character, such as ';' or '\\t'");
+            throw new ParameterException(line, skippedLines < 0 ? "--skip-lines must not be negative" : "--delimiter must be one ASCII character, such as ';' or '\\t'");
         }
         try {
             charset();
         } catch (IllegalArgumentException unknown) {
-            throw new ParameterException(line, "there is no encoding '" + encoding + "'; examples are UTF-16LE, windows-1252, ISO-8859-2 and binary", unknown);
+            throw new ParameterException(line, "unknown encoding '" + encoding + "'; examples are UTF-16LE, windows-1252, ISO-8859-2 and binary", unknown);
         }
     }
 
@@ -108,10 +108,10 @@ final class ProduceInput {
     }
 
     /**
-     * Reads to the end.
+     * Reads the input to its end.
      *
-     * @param mayBeRecords whether the first line decides between lines and JSON records, unless an option does
-     * @throws IllegalArgumentException that names the line or row which is malformed
+     * @param mayBeRecords whether to detect JSON records from the first line, unless an option sets the format
+     * @throws IllegalArgumentException with the number of the malformed line or row
      */
     void read(InputStream bytes, JsonRecords records, boolean mayBeRecords, Sink sink) throws IOException, InterruptedException {
         InputStream input = BINARY.equals(encoding) ? bytes : Utf8Input.of(bytes, charset());
@@ -152,7 +152,7 @@ final class ProduceInput {
     private static Format recognized(byte[] first) {
         JsonRecords.Likeness likeness = JsonRecords.likeness(first);
         if (likeness == JsonRecords.Likeness.SOME) {
-            warn("each line is written as a value; to take key and value from its fields give --input json, and --input lines to silence this");
+            warn("each line is written as a value; use --input json to take key and value from its fields, or --input lines to silence this warning");
         }
         return likeness == JsonRecords.Likeness.EXPORTED ? Format.JSON : Format.LINES;
     }

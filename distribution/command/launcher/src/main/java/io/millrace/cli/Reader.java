@@ -23,11 +23,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Reads partitions without joining a group. With a group's name it starts at that group's offsets and commits what was printed. One thread. */
+/**
+ * Consumes partitions by manual assignment, without joining a group. With a group id, it starts at the committed
+ * offsets and commits the printed records. Not thread-safe.
+ */
 final class Reader implements AutoCloseable {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
-    /** How much further back to look if too few of the last records were the ones sought. */
+    /** Factor by which the search range grows if it had too few matching records. */
     private static final int WIDER = 10;
 
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -41,7 +44,7 @@ final class Reader implements AutoCloseable {
     /**
      * @param partition null for all
      * @param group null for none
-     * @param patient whether to wait for topics that are not there yet
+     * @param waitForTopics whether to wait for topics that do not exist yet
      */
     Reader(Map<String, Object> settings, Collection<String> topics, Integer partition, KeyFilter keys, String group, RecordLines lines, boolean patient)
             throws IOException, InterruptedException {
@@ -86,13 +89,13 @@ final class Reader implements AutoCloseable {
             found = consumer.partitionsFor(topic);
         }
         if (partition != null && found.stream().noneMatch(each -> each.partition() == partition)) {
-            throw new IOException("topic " + topic + " has no partition " + partition + "; it has 0 to " + (found.size() - 1));
+            throw new IOException("topic " + topic + " has no partition " + partition + "; its partitions are 0 to " + (found.size() - 1));
         }
         found.stream().filter(each -> partition == null || each.partition() == partition)
                 .forEach(each -> partitions.add(new TopicPartition(topic, each.partition())));
     }
 
-    /** @param position for partitions in which the group, if any, has no offset */
+    /** @param position used for partitions without a committed offset */
     void seek(Position position) throws IOException, InterruptedException {
         Map<TopicPartition, Long> start = new HashMap<>(offsets.at(position, partitions));
         if (position instanceof Position.Offset number && start.values().stream().allMatch(offset -> offset < number.offset())
@@ -111,7 +114,7 @@ final class Reader implements AutoCloseable {
         start.forEach(consumer::seek);
     }
 
-    /** Prints the last records, the oldest first, and stands behind them. */
+    /** Prints the last records, oldest first, and seeks to the end. */
     void last(int count) throws IOException, InterruptedException {
         Map<TopicPartition, Long> beginning = offsets.beginning(partitions);
         Map<TopicPartition, Long> end = offsets.end(partitions);
@@ -145,7 +148,7 @@ final class Reader implements AutoCloseable {
         return found;
     }
 
-    /** @param follow whether to go on when all that is there has been read */
+    /** @param follow whether to wait for new records at the end */
     void read(boolean follow) throws IOException, InterruptedException {
         Map<TopicPartition, Long> end = new HashMap<>(follow ? Map.of() : offsets.end(partitions));
         while (!lines.isFull() && (follow || !isAt(end))) {
@@ -164,7 +167,7 @@ final class Reader implements AutoCloseable {
         }
     }
 
-    /** @param unread polled, but not printed */
+    /** @param unread the records that were polled but not printed */
     private void commitUpTo(List<ConsumerRecord<byte[], byte[]>> unread, Map<TopicPartition, Long> end) throws IOException {
         Map<TopicPartition, Long> next = new HashMap<>();
         partitions.forEach(partition -> next.put(partition, Math.min(consumer.position(partition), end.getOrDefault(partition, Long.MAX_VALUE))));
@@ -182,13 +185,13 @@ final class Reader implements AutoCloseable {
             consumer.commitSync(positions);
             lastCommitted = next;
         } catch (CommitFailedException | RebalanceInProgressException inUse) {
-            throw new IOException("group " + group + " has active members, and consume does not share partitions with them; stop them, or name another group", inUse);
+            throw new IOException("group " + group + " has active members, and consume does not join the group; stop them, or use another group", inUse);
         } catch (KafkaException failed) {
             throw Answers.told(failed);
         }
     }
 
-    /** @param end records from there on are left out; partitions without an entry have no end */
+    /** @param end exclusive end offsets; partitions without an entry have no limit */
     private List<ConsumerRecord<byte[], byte[]>> poll(Map<TopicPartition, Long> end) throws IOException {
         try {
             ConsumerRecords<byte[], byte[]> polled = consumer.poll(LOOK_AGAIN);

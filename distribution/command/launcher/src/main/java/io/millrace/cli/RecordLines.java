@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Records on the standard output, until there are enough or nobody reads any more. One thread. */
+/** Prints records to standard output until the limit is reached or the output is closed. Not thread-safe. */
 final class RecordLines {
 
     private static final int BUFFER = 1 << 16;
@@ -22,7 +22,7 @@ final class RecordLines {
     private long missing;
     private boolean closed;
 
-    /** @param converters null if records are shown as they are */
+    /** @param converters null to print records without conversion */
     RecordLines(RecordText text, boolean json, long limit, TopicConverters converters) {
         this.text = text;
         this.json = json;
@@ -30,7 +30,7 @@ final class RecordLines {
         this.converters = converters;
     }
 
-    /** At the next {@link #flush} at the latest. */
+    /** Prints a record. It may be buffered until the next {@link #flush}. */
     void print(ConsumerRecord<byte[], byte[]> record) throws IOException {
         if (isFull()) {
             return;
@@ -52,7 +52,7 @@ final class RecordLines {
         }
     }
 
-    /** Shows what was printed, and checks that it was written. {@link StandardOutput} tells a closed pipe from a full disk. */
+    /** Flushes the output and checks for errors. {@link StandardOutput} distinguishes broken pipes from full disks. */
     void flush() throws IOException {
         if (!waiting.isEmpty()) {
             for (ConsumerRecord<byte[], byte[]> record : converters.read(waiting)) {
@@ -64,7 +64,7 @@ final class RecordLines {
         closed = System.out.checkError();
     }
 
-    /** Whether something that was printed may not have arrived. */
+    /** Returns whether printed records may have been lost. */
     boolean isBroken() {
         return closed;
     }

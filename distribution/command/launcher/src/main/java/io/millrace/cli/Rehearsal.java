@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What commands mostly do, all in one process, so that the JVM can record which classes they need. */
+/** Runs the common commands in one process, so that the JVM can record their classes in its AOT cache. */
 @Command(name = "rehearse", hidden = true)
 final class Rehearsal implements Callable<Integer> {
 

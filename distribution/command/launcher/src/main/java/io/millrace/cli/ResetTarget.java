@@ -16,37 +16,40 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Where {@code group reset} moves a group. The spellings of {@code kafka-consumer-groups} keep its rule that nothing changes without {@code --execute}. */
+/**
+ * The target position of {@code group reset}. With the options of {@code kafka-consumer-groups}, its rule applies
+ * that nothing changes without {@code --execute}.
+ */
 final class ResetTarget {
 
-    @Option(names = "--to", paramLabel = "WHERE", description = Position.WORDS + ".")
+    @Option(names = "--to", paramLabel = "POSITION", description = "The new position: " + Position.WORDS + ".")
     private String to;
 
-    @Option(names = "--dry-run", description = "Only show what would be.")
+    @Option(names = "--dry-run", description = "Show the new offsets without committing them.")
     private boolean dryRun;
 
-    @Option(names = "--to-earliest", description = "As in kafka-consumer-groups; this and the next three need --execute.")
+    @Option(names = "--to-earliest", description = "Reset to the earliest offset. As in kafka-consumer-groups, all --to-* options require --execute.")
     private boolean earliest;
 
-    @Option(names = "--to-latest", description = "The end.")
+    @Option(names = "--to-latest", description = "Reset to the latest offset.")
     private boolean latest;
 
-    @Option(names = "--to-offset", paramLabel = "N", description = "An offset.")
+    @Option(names = "--to-offset", paramLabel = "N", description = "Reset to this offset.")
     private String offset;
 
-    @Option(names = "--to-datetime", paramLabel = "TIME", description = "A time; UTC unless it names a zone.")
+    @Option(names = "--to-datetime", paramLabel = "TIME", description = "Reset to this time; UTC unless it includes a zone offset.")
     private String time;
 
-    @Option(names = "--execute", description = "Do it; not needed with --to.")
+    @Option(names = "--execute", description = "Commit the new offsets; not needed with --to.")
     private boolean execute;
 
     Position position(CommandLine line) {
         List<String> given = Stream.of(to, offset, time, earliest ? "earliest" : null, latest ? "latest" : null).filter(Objects::nonNull).toList();
         if (given.size() != 1) {
-            throw new ParameterException(line, "say once where to move the group, such as --to beginning");
+            throw new ParameterException(line, "specify exactly one target position, such as --to beginning");
         }
         if (dryRun && execute) {
-            throw new ParameterException(line, "--dry-run and --execute exclude each other");
+            throw new ParameterException(line, "--dry-run and --execute are mutually exclusive");
         }
         try {
             return Position.parse(given.getFirst(), Clock.system(time == null ? ZoneId.systemDefault() : ZoneOffset.UTC));
@@ -64,9 +67,9 @@ final class ResetTarget {
     }
 
     /**
-     * Looks for a reset that would not do what was typed.
+     * Checks whether the reset would have a different effect than the user asked for.
      *
-     * @param offsets where the position is in each partition
+     * @param offsets the position resolved for each partition
      * @return warnings
      * @throws IOException if the offset is beyond the end of every partition, so that the group would skip all records
      */
@@ -75,7 +78,7 @@ final class ResetTarget {
             return check(new Position.Time(Instant.ofEpochMilli(number.offset())), offsets, ends, now);
         }
         if (position instanceof Position.Time(Instant time) && time.isAfter(now)) {
-            return List.of(time + " is in the future; partitions without a record that late are moved to their end");
+            return List.of(time + " is in the future; partitions without a record at or after that time are reset to their end offset");
         }
         if (!(position instanceof Position.Offset(long wanted)) || ends.isEmpty()) {
             return List.of();
@@ -83,10 +86,10 @@ final class ResetTarget {
         long highest = Collections.max(ends.values());
         if (wanted > highest) {
             throw new IOException("offset " + wanted + " is beyond the end of every partition (the highest is " + highest
-                    + "), so nothing was changed; to skip all records use --to end, and write a time as 2026-01-31T14:00 or in milliseconds");
+                    + "), so nothing was changed; to skip all records use --to end, and specify a time as 2026-01-31T14:00 or in milliseconds");
         }
         return offsets.entrySet().stream().filter(each -> each.getValue() != wanted)
-                .map(each -> each.getKey() + " has no offset " + wanted + "; its " + (each.getValue() < wanted ? "end" : "beginning") + ", " + each.getValue() + ", is used")
+                .map(each -> each.getKey() + " has no offset " + wanted + "; using its " + (each.getValue() < wanted ? "end" : "start") + " offset " + each.getValue())
                 .sorted().toList();
     }
 }

@@ -98,11 +98,11 @@ final class Rest {
             }
         } catch (java.net.HttpRetryException refused) {
             // What is sent as it is read cannot be sent again with a login.
-            throw new IOException(url + " does not know who asks, or not with this password; name yourself with --user or MILLRACE_USER", refused);
+            throw new IOException(url + " requires authentication or rejected the password; pass valid credentials with --user or MILLRACE_USER", refused);
         } catch (SSLException untrusted) {
-            throw new IOException(url + " is not trusted: " + untrusted.getMessage() + "; name the PEM file of who signed its certificate with --ca or MILLRACE_CA", untrusted);
+            throw new IOException(url + " is not trusted: " + untrusted.getMessage() + "; pass the CA certificate (PEM) with --ca or MILLRACE_CA", untrusted);
         } catch (java.net.ConnectException | java.net.SocketTimeoutException silent) {
-            throw new IOException("no answer from " + url + ": " + silent.getMessage() + "; is it the address of a running Millrace?", silent);
+            throw new IOException("no response from " + url + ": " + silent.getMessage() + "; check that a Millrace node is running at this address", silent);
         }
     }
 
@@ -118,14 +118,14 @@ final class Rest {
         } catch (IOException _) {
             // Not from Millrace; shown as it is.
         }
-        return "answered " + status + " " + new String(body, StandardCharsets.UTF_8).lines().findFirst().orElse("");
+        return "HTTP " + status + " " + new String(body, StandardCharsets.UTF_8).lines().findFirst().orElse("");
     }
 
     private static Object parse(byte[] body) throws IOException {
         try {
             return Json.read(new String(body, StandardCharsets.UTF_8));
         } catch (IOException broken) {
-            throw new IOException("the answer is " + broken.getMessage(), broken);
+            throw new IOException("the response is " + broken.getMessage(), broken);
         }
     }
 }

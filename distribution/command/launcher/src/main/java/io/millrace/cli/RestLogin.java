@@ -23,11 +23,11 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * How a command tells a platform who asks, and knows that it is the right one.
+ * The credentials and the TLS trust that a command uses for a node's REST API.
  *
- * @param authorization the header; empty where nobody logs in
- * @param authority     PEM file of who signed the platform's certificate; null for those that Java trusts
- * @param isOwn         whether it is the process on a data folder that this user can read
+ * @param authorization the value of the Authorization header; empty for no authentication
+ * @param caFile the CA certificate in PEM format; null for the JVM's default trust store
+ * @param isLocalNode whether the node was found through a data directory that this user can read
  */
 record RestLogin(String authorization, Path authority, boolean isOwn) {
 
@@ -39,16 +39,16 @@ record RestLogin(String authorization, Path authority, boolean isOwn) {
                 authority == null ? null : Path.of(authority), false);
     }
 
-    /** Whether clients of the process on a data folder log in. */
+    /** Returns whether the node that runs on a data directory requires authentication. */
     static boolean isNeededOn(Path data) {
         return Files.exists(data.resolve("run").resolve(SECRET_FILE));
     }
 
-    /** By the secret that a process leaves for whoever can read its data folder. */
+    /** Uses the secret that a node writes into its data directory for local users who can read it. */
     static RestLogin on(Path data) throws IOException {
         Path file = data.resolve("run").resolve(SECRET_FILE);
         if (Files.exists(file) && !Files.isReadable(file)) {
-            throw new IOException("clients of the platform on " + data + " log in, and " + file + " is another user's; name yourself with --url and --user");
+            throw new IOException("the node in " + data + " requires authentication, and " + file + " is not readable by this user; use --url and --user");
         }
         return new RestLogin(Files.exists(file) ? "Bearer " + Files.readString(file) : "", null, true);
     }
@@ -65,16 +65,16 @@ record RestLogin(String authorization, Path authority, boolean isOwn) {
         }
     }
 
-    /** @param authority PEM file; null to accept any certificate */
+    /** @param caFile the CA certificate in PEM format; null to accept any certificate */
     static SSLSocketFactory trusting(Path authority) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, authority == null ? new TrustManager[] {new OwnProcess()} : trusted(authority), null);
             return context.getSocketFactory();
         } catch (NoSuchFileException _) {
-            throw new IOException("there is no file " + authority + ", which --ca names");
+            throw new IOException("file " + authority + " (--ca) does not exist");
         } catch (GeneralSecurityException unusable) {
-            throw new IOException(authority + " cannot be used: " + unusable.getMessage() + "; name the PEM file of who signed the platform's certificate", unusable);
+            throw new IOException(authority + " cannot be used: " + unusable.getMessage() + "; pass the CA certificate in PEM format", unusable);
         }
     }
 
@@ -98,14 +98,14 @@ record RestLogin(String authorization, Path authority, boolean isOwn) {
     }
 
     /**
-     * Takes any certificate. The data folder names a process that lives and the port on this machine that it has, which nobody else can have then; its
-     * certificate may be for a name that leads elsewhere from here.
+     * Accepts any certificate. The data directory identifies a live process and its local port, so no other process can
+     * be listening there. The node's certificate may be for a host name that resolves differently on this host.
      */
     private static final class OwnProcess implements X509TrustManager {
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {
-            throw new IllegalStateException("nobody connects here");
+            throw new IllegalStateException("this trust manager is for clients only");
         }
 
         @Override

@@ -17,14 +17,14 @@ final class RestTarget {
     private Target target;
 
     @Option(names = "--url", paramLabel = "URL",
-            description = "REST address of the running node, instead of its data folder (default: $$MILLRACE_URL, or " + DEFAULT + " if you started none).")
+            description = "REST address of the running node, instead of its data directory (default: $$MILLRACE_URL, or " + DEFAULT + " if you have not started a node).")
     private String url;
 
-    @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "The login, for a node or broker that is named by its address "
+    @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "Credentials for a node or broker that is specified by its address "
             + "(default: $$MILLRACE_USER).")
     private String user;
 
-    @Option(names = "--ca", paramLabel = "FILE", description = "Who signed its certificate, a PEM file (default: $$MILLRACE_CA).")
+    @Option(names = "--ca", paramLabel = "FILE", description = "CA certificate to trust, in PEM format (default: $$MILLRACE_CA).")
     private String authority;
 
     Target target() {

@@ -24,31 +24,31 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-@Command(name = "secure", sortOptions = false, mixinStandardHelpOptions = true, description = "Have clients log in over TLS from the next start on: makes certificates "
-        + "and the user admin, and says what clients need. Prepares further nodes, too.")
+@Command(name = "secure", sortOptions = false, mixinStandardHelpOptions = true, description = "Enable TLS and SASL authentication from the next start. Creates certificates "
+        + "and the user admin, and prints the client settings. Also prepares additional nodes.")
 final class Secure implements Callable<Integer> {
 
     private static final String SETTINGS = "millrace.properties";
     private static final String ADMIN = "admin";
-    /** In the folder of settings. */
+    /** Relative to the configuration directory. */
     static final String CLIENT_FILE = "tls/admin.properties";
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Data folder of the node (default: $$MILLRACE_DATA, or data).")
+    @Option(names = "--data", paramLabel = "DIR", description = "Data directory of the node (default: $$MILLRACE_DATA, or data).")
     private Path data;
 
-    @Option(names = "--etc", paramLabel = "DIR", description = "Folder of its millrace.properties (default: the distribution's etc).")
+    @Option(names = "--etc", paramLabel = "DIR", description = "Configuration directory with millrace.properties (default: the distribution's etc).")
     private Path etc;
 
-    @Option(names = "--host", paramLabel = "NAME", description = "A further name or address by which clients reach the node. Repeatable.")
+    @Option(names = "--host", paramLabel = "NAME", description = "Additional host name or IP address for the node's certificate. Repeatable.")
     private List<String> hosts = new ArrayList<>();
 
-    @Option(names = "--renew", description = "Only make a new certificate for the node, by the authority that clients trust. A running node takes it.")
+    @Option(names = "--renew", description = "Only issue a new node certificate, signed by the existing CA. A running node reloads it.")
     private boolean renew;
 
-    @Option(names = "--node", paramLabel = "HOST", description = "The name by which other machines reach the node; it listens for them then.")
+    @Option(names = "--node", paramLabel = "HOST", description = "The host name that other machines use for the node. The node then listens on all interfaces.")
     private String node;
 
-    @Option(names = "--out", paramLabel = "DIR", description = "With --node: leave this node as it is, and write a folder with all that a further one needs to join it.")
+    @Option(names = "--out", paramLabel = "DIR", description = "With --node: leave this node unchanged, and write the configuration directory for an additional node.")
     private Path out;
 
     @Spec
@@ -60,7 +60,11 @@ final class Secure implements Callable<Integer> {
         // Picocli sets the rest.
     }
 
-    /** For {@code start --secure}. @param addresses where this start has the node listen, by configuration key, if it says so */
+    /**
+     * For {@code start --secure}.
+     *
+     * @param addresses the listener addresses from the command line, by setting name
+     */
     Secure(Path data, Path etc, Map<String, String> addresses) {
         this.data = data;
         this.etc = etc;
@@ -71,7 +75,7 @@ final class Secure implements Callable<Integer> {
         return (etc == null ? Distribution.home().resolve("etc") : etc).toAbsolutePath().normalize();
     }
 
-    /** Whether clients of nodes with these settings log in over TLS already, by this command or otherwise. */
+    /** Returns whether the settings already enable SASL_SSL, whether or not this command wrote them. */
     boolean isDone() throws IOException {
         Path settings = folder().resolve(SETTINGS);
         Map<String, String> present = Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
@@ -80,17 +84,17 @@ final class Secure implements Callable<Integer> {
 
     private int prepare(Certificates certificates) throws IOException {
         if (!Files.exists(certificates.authority()) || !isDone()) {
-            throw new IOException("the clients of this node do not log in yet; run 'millrace secure --node NAME' first, with the name by which others reach this machine");
+            throw new IOException("this node is not secured yet; run 'millrace secure --node NAME' first, with the host name that other nodes use for this machine");
         }
         Map<String, String> present = TextFile.read(folder().resolve(SETTINGS)).properties();
         NodeFolder.write(out, node, certificates, present);
         String told = present.getOrDefault("advertised.listen", present.getOrDefault("listen", "localhost:9092"));
         System.out.printf("""
-                %s has all that a node at %s needs, its private key included. Copy the folder there, and start the node with
+                %s contains the configuration and private key for a node on %s. Copy the directory there and start the node with
                   millrace start --background --etc %s --join %s
                 """, out, node, out.getFileName(), told);
         if (!NodeFolder.isLocal(node) && NodeFolder.isLocal(told.substring(0, Math.max(0, told.lastIndexOf(':'))))) {
-            System.out.println("Before that, have this node listen for other machines: see 'Several nodes' in docs/security.md");
+            System.out.println("First make this node listen on an address that other machines can reach: see 'Several nodes' in docs/security.md");
         }
         return 0;
     }
@@ -100,17 +104,17 @@ final class Secure implements Callable<Integer> {
         Path folder = folder();
         Certificates certificates = new Certificates(folder.resolve("tls"));
         if (out != null && (node == null || renew)) {
-            throw new ParameterException(spec.commandLine(), "--out is for a further node: say with --node HOST by which name others reach that");
+            throw new ParameterException(spec.commandLine(), "--out prepares an additional node; it requires --node HOST and cannot be combined with --renew");
         }
         if (out != null) {
             return prepare(certificates);
         }
         if (renew) {
             if (!Files.exists(certificates.authority())) {
-                throw new IOException("there is no authority in " + certificates.folder() + "; run 'millrace secure' without --renew first");
+                throw new IOException("no CA certificate in " + certificates.folder() + "; run 'millrace secure' without --renew first");
             }
             certificates.make(names());
-            System.out.println("new certificate in " + certificates.certificate() + "; a running node gives it to clients that connect from now on");
+            System.out.println("new certificate in " + certificates.certificate() + "; a running node uses it for new connections");
             return 0;
         }
         Path settings = folder.resolve(SETTINGS);
@@ -125,35 +129,38 @@ final class Secure implements Callable<Integer> {
         }
         List<String> taken = present.keySet().stream().filter(key -> wanted.containsKey(key) || key.equals("listeners")).toList();
         if (!taken.isEmpty()) {
-            throw new IOException(settings + " says already how clients connect (" + String.join(", ", taken) + "); remove these lines to begin anew. "
-                    + "For a new certificate there is --renew, for more users 'millrace user add'");
+            throw new IOException(settings + " already configures client connections (" + String.join(", ", taken) + "); remove these lines to start over. "
+                    + "Use --renew for a new certificate, or 'millrace user add' for more users");
         }
         Path of = dataFolder();
         String password = Passwords.random();
         certificates.make(names());
         Path users = of.resolve("first-users.properties");
         PrivateFile.write(users, Passwords.credentials(ADMIN, password));
-        // A service's node runs as another user.
+        // A node that runs as a service has its own OS user.
         PrivateFile.giveToOwnerOf(of, users);
         PrivateFile.giveToOwnerOf(of, certificates.key());
         Path client = folder.resolve(CLIENT_FILE);
         boolean isReached = wanted.containsKey("advertised.listen");
         String address = isReached ? wanted.get("advertised.listen") : told("listen", present, "localhost:9092");
         PrivateFile.write(client, javaClient(certificates, password));
-        // Last, so that nothing is in force that is not whole.
+        // Written last, so that the settings never take effect with files missing.
         String text = Files.exists(settings) ? TextFile.read(settings).content() : "";
-        Files.writeString(settings, (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + "\n# Clients log in over TLS; written by 'millrace secure'.\n"
+        Files.writeString(settings, (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + "\n# TLS and SASL authentication; written by 'millrace secure'.\n"
                 + wanted.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue() + "\n").collect(Collectors.joining()),
                 StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         tell(certificates, client, address, isReached ? node + ":8083" : told("http.listen", present, "localhost:8083"), password, of);
         return 0;
     }
 
-    /** Its data folder. An installed package has the settings of one node, which is hardly ever one that begins here. */
+    /**
+     * Returns the node's data directory. In an installed package, the settings belong to the service, whose data is
+     * unlikely to be in a new directory here.
+     */
     private Path dataFolder() throws IOException {
         Path of = Target.folder(data);
         if (data == null && etc == null && !Files.exists(of) && Files.isSymbolicLink(folder())) {
-            throw new IOException(folder().toRealPath() + " has the settings of a service; name its data folder, such as --data /var/lib/millrace, or other settings with --etc");
+            throw new IOException(folder().toRealPath() + " is the configuration of a service; specify its data directory, such as --data /var/lib/millrace, or another configuration directory with --etc");
         }
         return of;
     }
@@ -180,7 +187,7 @@ final class Secure implements Callable<Integer> {
                 names.add(name);
             }
         } catch (UnknownHostException _) {
-            // Then nobody reaches it by that name.
+            // A name that does not resolve is of no use in the certificate.
         }
         names.addAll(hosts);
         if (node != null) {
@@ -199,18 +206,18 @@ final class Secure implements Callable<Integer> {
 
     private static void tell(Certificates certificates, Path client, String address, String http, String password, Path node) {
         System.out.printf("""
-                From the next start on, clients of the node on %s log in over TLS.
+                From its next start, the node in %s requires TLS and SASL authentication.
                 User %s has the password %s
-                It is not kept in readable form, except in %s, for you.
+                The only plain-text copy of the password is in %s.
 
                 Java clients and Kafka's tools:
                   kafka-topics.sh --bootstrap-server %s --command-config %s --list
-                kcat and other clients on librdkafka:
+                kcat and other librdkafka clients:
                   kcat -b %s -X security.protocol=SASL_SSL -X sasl.mechanism=PLAIN -X sasl.username=%s -X sasl.password=%s -X ssl.ca.location=%s -L
                 curl:
                   curl --cacert %s -u %s:%s https://%s/connectors
 
-                This command line needs no password for a node whose data folder it can read. Other machines need the file %s.
+                The millrace command needs no password if it can read the node's data directory. Other machines need the CA certificate %s.
                 """, node, ADMIN, password, client, address, client, address, ADMIN, password, certificates.authority(), certificates.authority(), ADMIN, password,
                 http, certificates.authority());
     }

@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.util.Objects;
 
-/** A command's standard output. It remembers the first write error, which {@link PrintStream} would swallow, so that the command can fail with it. Thread-safe. */
+/**
+ * A command's standard output. Remembers the first write error, which {@link PrintStream} would swallow, so that the
+ * command can fail with it. Thread-safe.
+ */
 final class StandardOutput extends OutputStream {
 
     private final OutputStream target;
@@ -45,16 +48,16 @@ final class StandardOutput extends OutputStream {
         }
     }
 
-    /** @return 1 if output was lost, else the command's own code. A reader that has left, as {@code head} does, is no failure. */
+    /** @return 1 if output was lost, otherwise the command's code. A broken pipe, as with {@code head}, is no error. */
     synchronized int exitCode(int ofCommand, PrintStream errors) {
         if (failure == null || isBrokenPipe(failure)) {
             return ofCommand;
         }
-        errors.println("millrace: cannot write to the standard output: " + failure.getMessage() + "; the output is incomplete");
+        errors.println("millrace: cannot write to standard output: " + failure.getMessage() + "; the output is incomplete");
         return 1;
     }
 
-    /** Java reports no error number, and the message is in the user's language. So it is compared with that of a pipe broken on purpose. */
+    /** Java reports no errno and localizes the message, so this compares it with that of a deliberately broken pipe. */
     private static boolean isBrokenPipe(IOException failure) {
         try {
             Pipe pipe = Pipe.open();

@@ -12,46 +12,46 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "start", sortOptions = false, mixinStandardHelpOptions = true, description = "Run the platform until Ctrl-C or 'millrace stop'.",
-        exitCodeListHeading = "Exit code:%n", exitCodeList = {"0:it was stopped, by Ctrl-C, 'millrace stop' or SIGTERM", "1:it cannot start", "2:wrong usage"})
+@Command(name = "start", sortOptions = false, mixinStandardHelpOptions = true, description = "Run a node until Ctrl-C or 'millrace stop'.",
+        exitCodeListHeading = "Exit code:%n", exitCodeList = {"0:stopped by Ctrl-C, 'millrace stop' or SIGTERM", "1:failed to start", "2:invalid usage"})
 final class Start implements Callable<Integer> {
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Data folder (default: $$MILLRACE_DATA, or data).")
+    @Option(names = "--data", paramLabel = "DIR", description = "Data directory (default: $$MILLRACE_DATA, or data).")
     Path data;
 
-    @Option(names = "--etc", paramLabel = "DIR", description = "Folder of millrace.properties, connectors/*.json and jobs/*.json (default: the distribution's etc).")
+    @Option(names = "--etc", paramLabel = "DIR", description = "Configuration directory with millrace.properties, connectors/*.json and jobs/*.json (default: the distribution's etc).")
     Path etc;
 
-    @Option(names = "--listen", paramLabel = "HOST:PORT", description = "Kafka protocol (default: localhost:9092).")
+    @Option(names = "--listen", paramLabel = "HOST:PORT", description = "Address of the Kafka listener (default: localhost:9092).")
     String listen;
 
-    @Option(names = "--http", paramLabel = "HOST:PORT", description = "REST (default: localhost:8083).")
+    @Option(names = "--http", paramLabel = "HOST:PORT", description = "Address of the REST API and web console (default: localhost:8083).")
     String http;
 
-    @Option(names = "--join", paramLabel = "HOST:PORT", description = "Join the cluster of a running node, given by its address for the Kafka protocol. The data folder "
-            + "must be new; later starts need not say it again. Ports that others have are avoided.")
+    @Option(names = "--join", paramLabel = "HOST:PORT", description = "Join the cluster of a running node, given by its Kafka address. The data directory "
+            + "must be new; later starts do not need this option. Picks free ports if the defaults are in use.")
     String join;
 
-    @Option(names = "--secure", description = "Have clients log in over TLS, as 'millrace secure' does, unless they do so already.")
+    @Option(names = "--secure", description = "Enable TLS and SASL authentication like 'millrace secure', unless they are already enabled.")
     boolean secure;
 
-    @Option(names = "--kafka", paramLabel = "HOST:PORT,..", description = "Work on the Kafka cluster that is there, and start no broker: connectors, captures, plugins and "
-            + "jobs run on it. Nodes started with the same group.id share them.")
+    @Option(names = "--kafka", paramLabel = "HOST:PORT,..", description = "Use an existing Kafka cluster instead of the built-in broker. Connectors and "
+            + "jobs run against it. Nodes with the same group.id share the work.")
     String kafka;
 
-    @Option(names = "--connect-distributed", paramLabel = "FILE", description = "Take the place of a Kafka Connect worker, with its own properties file. Stop it first.")
+    @Option(names = "--connect-distributed", paramLabel = "FILE", description = "Replace a Kafka Connect worker, using its properties file. Stop the worker first.")
     Path worker;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Set a configuration key; wins over millrace.properties. Repeatable.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting that overrides millrace.properties. Repeatable.")
     Map<String, String> settings = new LinkedHashMap<>();
 
-    @Option(names = "--plugins", paramLabel = "DIR", description = "A further folder of plugins to install.")
+    @Option(names = "--plugins", paramLabel = "DIR", description = "An additional directory of plugins to install.")
     Path plugins;
 
-    @Option(names = "--background", description = "Return as soon as the platform is ready; 'millrace stop' ends it.")
+    @Option(names = "--background", description = "Run in the background and return when the node is ready. Stop it with 'millrace stop'.")
     boolean background;
 
-    @Option(names = "--once", hidden = true, description = "Stop as soon as everything has started; for recording start-up.")
+    @Option(names = "--once", hidden = true, description = "Stop as soon as everything has started; for recording the AOT cache.")
     private boolean once;
 
     @Override
@@ -100,7 +100,7 @@ final class Start implements Callable<Integer> {
             return;
         }
         if (join != null) {
-            throw new IOException("--secure makes a cluster of its own, and this node is to join " + join + "; have the settings for it made there with"
+            throw new IOException("--secure creates a new CA, so this node could not join " + join + "; create its configuration on that node with"
                     + " 'millrace secure --node HOST --out DIR', and start it with --etc DIR");
         }
         closing.call();

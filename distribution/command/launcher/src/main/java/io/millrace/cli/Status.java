@@ -12,9 +12,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "status", mixinStandardHelpOptions = true, description = "Say what is wrong, and what runs where.", exitCodeListHeading = "Exit code:%n",
-        exitCodeList = {"0:it runs, and nothing is wrong", "1:nothing runs there", "2:wrong usage",
-            Status.TROUBLED + ":it runs, and something is DEGRADED or FAILED; the first lines say what and why"})
+@Command(name = "status", mixinStandardHelpOptions = true, description = "Show problems, nodes, connectors, jobs and plugins.", exitCodeListHeading = "Exit code:%n",
+        exitCodeList = {"0:running and healthy", "1:not running or not reachable", "2:invalid usage",
+            Status.TROUBLED + ":running, but a component is DEGRADED or FAILED; the first lines show the cause"})
 final class Status implements Callable<Integer> {
 
     static final int TROUBLED = 3;
@@ -26,7 +26,7 @@ final class Status implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    @Option(names = {"-a", "--all", "--verbose"}, description = "Everything: each health check, plugin and bundle.")
+    @Option(names = {"-a", "--all", "--verbose"}, description = "Show every health check, plugin and bundle.")
     private boolean all;
 
     @Override
@@ -41,7 +41,7 @@ final class Status implements Callable<Integer> {
             Optional<Instance> started = target.url().isPresent() ? Optional.empty() : target.target().find();
             if (started.isPresent()) {
                 Instance instance = started.get();
-                System.out.println("Millrace runs as process " + instance.pid() + ", Kafka protocol on " + instance.listen() + ", REST on "
+                System.out.println("Millrace is running as process " + instance.pid() + ", Kafka protocol on " + instance.listen() + ", REST on "
                         + Instance.url(instance.http()) + ", data in " + target.target().data());
             }
             print("", status);

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "stop", mixinStandardHelpOptions = true, description = "Stop the running platform cleanly.")
+@Command(name = "stop", mixinStandardHelpOptions = true, description = "Stop a running node gracefully.")
 final class Stop implements Callable<Integer> {
 
     private static final int LIMIT_SECONDS = 15;
@@ -25,21 +25,21 @@ final class Stop implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Instance instance = target.exactly();
         Path data = target.data();
-        ProcessHandle process = instance.process().orElseThrow(() -> new IOException("process " + instance.pid() + " has just ended by itself"));
+        ProcessHandle process = instance.process().orElseThrow(() -> new IOException("process " + instance.pid() + " has already exited"));
         if (!process.destroy()) {
-            throw new IOException("process " + instance.pid() + " cannot be told to stop; is it another user's?");
+            throw new IOException("process " + instance.pid() + " cannot be signalled to stop; it may belong to another user");
         }
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
         while (process.isAlive() && Instance.on(data).isPresent()) {
             if (System.nanoTime() > end) {
-                throw new IOException("process " + instance.pid() + " has not ended after " + LIMIT_SECONDS + " s; see " + data.resolve("logs"));
+                throw new IOException("process " + instance.pid() + " has not exited after " + LIMIT_SECONDS + " s; see " + data.resolve("logs"));
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
         }
         List<Path> others = StartedNodes.ofUser().running();
         output.done("stopped (process " + instance.pid() + ")", Topics.row("pid", instance.pid(), "stopped", true, "still_running", others));
         if (!others.isEmpty() && !output.isJson()) {
-            System.out.println("still running, to be named with --data: " + String.join(", ", others.stream().map(Path::toString).toList()));
+            System.out.println("other nodes still running (select one with --data): " + String.join(", ", others.stream().map(Path::toString).toList()));
         }
         return 0;
     }

@@ -15,7 +15,7 @@ final class Target {
     private static final String VARIABLE = "MILLRACE_DATA";
 
     @Option(names = "--data", paramLabel = "DIR",
-            description = "Data folder of the running node (default: $$MILLRACE_DATA, or data, or that of the node that you started on this machine).")
+            description = "Data directory of the running node (default: $$MILLRACE_DATA, or data, or that of the node that you started on this machine).")
     private Path data;
 
     /** The folder that is named, by {@code --data} or else the environment, or the default. */
@@ -67,8 +67,8 @@ final class Target {
     }
 
     static String nothingOn(Path folder, List<Path> running) {
-        return "no Millrace runs on the data folder " + folder + (running.isEmpty()
-                ? "; start one with 'millrace start', or name its folder with --data or " + VARIABLE
-                : "; what you started runs elsewhere, name it with --data: " + String.join(", ", running.stream().map(Path::toString).toList()));
+        return "no Millrace node is running in the data directory " + folder + (running.isEmpty()
+                ? "; start one with 'millrace start', or specify its directory with --data or " + VARIABLE
+                : "; select one of your running nodes with --data: " + String.join(", ", running.stream().map(Path::toString).toList()));
     }
 }

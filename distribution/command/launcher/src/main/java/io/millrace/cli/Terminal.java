@@ -1,14 +1,14 @@
 package io.millrace.cli;
 
-/** The terminal that a command talks to, as {@code bin/millrace} found it: a JVM would need a tenth of a second to ask. */
+/** The command's terminal, as detected by {@code bin/millrace}. Detecting it in the JVM would take 100 ms. */
 final class Terminal {
 
-    /** Below this a table is not squeezed further. */
+    /** Tables are never truncated to fewer columns than this. */
     private static final int LEAST = 40;
 
     private Terminal() {}
 
-    /** @return columns; the largest number there is where the output goes elsewhere and has to be whole */
+    /** @return the width in columns; {@code Integer.MAX_VALUE} if the output is redirected and must not be truncated */
     static int width() {
         return showsOutput() ? Math.max(LEAST, Integer.getInteger("millrace.columns", LEAST)) : Integer.MAX_VALUE;
     }
@@ -17,7 +17,7 @@ final class Terminal {
         return Integer.getInteger("millrace.columns") != null;
     }
 
-    /** Whether somebody types what is read. */
+    /** Returns whether standard input is a terminal. */
     static boolean isTyped() {
         return Boolean.getBoolean("millrace.typed");
     }

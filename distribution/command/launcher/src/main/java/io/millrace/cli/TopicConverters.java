@@ -13,10 +13,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
-/** Has the running platform read and write keys and values by the converters that connectors of their topics have. */
+/** Converts keys and values on a running node, with the converters of the connectors that use their topic. */
 final class TopicConverters {
 
-    /** A request is smaller than what a node takes, unless one record is not. */
+    /** Keeps a request below the node's size limit, unless a single record exceeds it. */
     private static final int MOST_BYTES = 256 << 10;
 
     private final Rest node;
@@ -29,7 +29,7 @@ final class TopicConverters {
         this.values = values;
     }
 
-    /** @return the same, with JSON in the place of what was converted */
+    /** @return the records with the converted keys and values replaced by JSON */
     List<ConsumerRecord<byte[], byte[]>> read(List<ConsumerRecord<byte[], byte[]>> records) throws IOException {
         List<ConsumerRecord<byte[], byte[]>> read = new ArrayList<>();
         int from = 0;
@@ -64,7 +64,7 @@ final class TopicConverters {
         }
         Object answer = node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/readings", Map.of("records", sent));
         if (!(answer instanceof Map<?, ?> fields && fields.get("records") instanceof List<?> found && found.size() == records.size())) {
-            throw new IOException("the node does not tell what its converters read; is it of an earlier version?");
+            throw new IOException("the node returned no deserialized records; it may run an earlier version");
         }
         for (int i = 0; i < records.size(); i++) {
             ConsumerRecord<byte[], byte[]> record = records.get(i);
@@ -78,7 +78,7 @@ final class TopicConverters {
         }
     }
 
-    /** Writes drafts, as far as the converters take them. */
+    /** Converts and writes the records, up to the first one that a converter rejects. */
     void write(String topic, List<Draft> drafts, Writer writer) throws IOException {
         List<Object> sent = new ArrayList<>();
         for (Draft draft : drafts) {
@@ -89,7 +89,7 @@ final class TopicConverters {
         }
         Object answer = node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/writings", Map.of("records", sent));
         if (!(answer instanceof Map<?, ?> fields && fields.get("records") instanceof List<?> written && !written.isEmpty())) {
-            throw new IOException("the node does not tell what its converters write; is it of an earlier version?");
+            throw new IOException("the node returned no serialized records; it may run an earlier version");
         }
         for (int i = 0; i < written.size(); i++) {
             Draft draft = drafts.get(i);

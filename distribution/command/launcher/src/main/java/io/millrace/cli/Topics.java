@@ -32,11 +32,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "topic", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "List topics, look at them, make, change or delete them.")
+@Command(name = "topic", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", description = "List, describe, create, alter or delete topics.")
 final class Topics implements Runnable {
 
-    private static final String SETTINGS = "Settings with Kafka's names, such as retention.ms=7d, segment.bytes=64MiB or cleanup.policy=compact. Repeatable.";
-    private static final String SAME = "The same as the parameter.";
+    private static final String SETTINGS = "A Kafka topic setting, such as retention.ms=7d, segment.bytes=64MiB or cleanup.policy=compact. Repeatable.";
+    private static final String SAME = "Alternative to the positional parameter.";
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -46,11 +46,11 @@ final class Topics implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List topics. RECORDS counts offsets: transactions and compaction leave fewer records.")
-    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = {"-a", "--internal", "--all"}, description = "Also the internal ones of the brokers and the platform.") boolean internal,
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List topics. RECORDS is end offset minus start offset, so it includes transaction markers and compacted records.")
+    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = {"-a", "--internal", "--all"}, description = "Include the internal topics of the brokers and of Millrace.") boolean internal,
             @Option(names = "--exclude-internal", hidden = true) boolean excludeInternal) throws IOException, InterruptedException {
         if (internal && excludeInternal) {
-            throw new CommandLine.ParameterException(command("list"), "--internal and --exclude-internal exclude each other");
+            throw new CommandLine.ParameterException(command("list"), "--internal and --exclude-internal are mutually exclusive");
         }
         try (Admin admin = target.admin()) {
             Set<String> names = new HashSet<>(Answers.of(admin.listTopics(new ListTopicsOptions().listInternal(internal)).names()));
@@ -64,17 +64,17 @@ final class Topics implements Runnable {
             List<Map<String, Object>> rows = new ArrayList<>();
             topics.forEach((name, topic) -> rows.add(row("name", name, "partitions", topic.partitions().size(),
                     "replicas", topic.partitions().getFirst().replicas().size(), "records", records.getOrDefault(name, 0L))));
-            return output.rows(rows, "name", "partitions", "replicas", "records");
+            return output.rows(rows, Map.of("replicas", "REPLICATION FACTOR"), "name", "partitions", "replicas", "records");
         }
     }
 
-    @Command(name = "create", mixinStandardHelpOptions = true, description = "Make topics.")
+    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create topics.")
     int create(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
             @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) List<String> options,
-            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "How many (default: the cluster's num.partitions).") Integer partitions,
-            @Option(names = {"-r", "--replicas", "--replication-factor"}, paramLabel = "N", description = "Of each partition (default: the cluster's default.replication.factor).") Short replicas,
+            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "Number of partitions (default: the cluster's num.partitions).") Integer partitions,
+            @Option(names = {"-r", "--replicas", "--replication-factor"}, paramLabel = "N", description = "Replication factor (default: the cluster's default.replication.factor).") Short replicas,
             @Option(names = {"--set", "--config"}, paramLabel = "KEY=VALUE", description = SETTINGS) Map<String, String> settings,
-            @Option(names = "--if-not-exists", description = "A topic that is there already is no failure.") boolean lenient) throws IOException, InterruptedException {
+            @Option(names = "--if-not-exists", description = "Do not fail if a topic already exists.") boolean lenient) throws IOException, InterruptedException {
         List<String> names = KafkaSpelling.names(command("create"), "topic", parameters, options);
         Map<String, String> configs = withoutUnits(command("create"), settings);
         try (Admin admin = target.admin()) {
@@ -87,9 +87,9 @@ final class Topics implements Runnable {
                     if (!(failed.getCause() instanceof TopicExistsException)) {
                         throw failed;
                     } else if (!lenient) {
-                        throw new IOException("topic " + name + " is there already", failed);
+                        throw new IOException("topic " + name + " already exists", failed);
                     }
-                    done = "there was already ";
+                    done = "already exists: ";
                 }
                 output.done(done + name, row("name", name, "created", done.startsWith("created")));
             }
@@ -97,10 +97,10 @@ final class Topics implements Runnable {
         return 0;
     }
 
-    @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show a topic's partitions, and its settings that are not the defaults.")
+    @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show a topic's partitions and its non-default settings.")
     int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
             @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) String option,
-            @Option(names = "--all-settings", description = "Those with default values, too.") boolean all) throws IOException, InterruptedException {
+            @Option(names = "--all-settings", description = "Include settings with default values.") boolean all) throws IOException, InterruptedException {
         String name = KafkaSpelling.name(command("describe"), "topic", parameter, option);
         try (Admin admin = target.admin()) {
             TopicDescription topic = existing(admin, name);
@@ -121,27 +121,27 @@ final class Topics implements Runnable {
                 return output.whole(row("name", name, "partitions", rows, "settings", settings));
             }
             settings.forEach((key, value) -> System.out.println(key + "=" + value));
-            return output.rows(rows, "partition", "leader", "replicas", "in_sync", "begin", "end");
+            return output.rows(rows, Map.of("in_sync", "ISR", "begin", "START OFFSET", "end", "END OFFSET"), "partition", "leader", "replicas", "in_sync", "begin", "end");
         }
     }
 
     @Command(name = "alter", mixinStandardHelpOptions = true, description = "Change a topic's settings or add partitions.")
     int alter(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
             @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) String option,
-            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "How many there shall be; never fewer than there are. Keys may go to other partitions then.") Integer partitions,
+            @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "New number of partitions; it can only increase. Keys may then map to different partitions.") Integer partitions,
             @Option(names = {"--set", "--config"}, paramLabel = "KEY=VALUE", description = SETTINGS) Map<String, String> settings,
-            @Option(names = {"--unset", "--delete-config"}, paramLabel = "KEY", description = "Go back to the default. Repeatable.") List<String> unset) throws IOException, InterruptedException {
+            @Option(names = {"--unset", "--delete-config"}, paramLabel = "KEY", description = "Reset a setting to its default. Repeatable.") List<String> unset) throws IOException, InterruptedException {
         String name = KafkaSpelling.name(command("alter"), "topic", parameter, option);
         Collection<AlterConfigOp> changes = new ArrayList<>();
         withoutUnits(command("alter"), settings).forEach((key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
         Optional.ofNullable(unset).orElse(List.of()).forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, null), AlterConfigOp.OpType.DELETE)));
         if (changes.isEmpty() && partitions == null) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "nothing to change; say --partitions, --set or --unset");
+            throw new CommandLine.ParameterException(spec.commandLine(), "nothing to change; specify --partitions, --set or --unset");
         }
         try (Admin admin = target.admin()) {
             existing(admin, name);
             if (changes.stream().anyMatch(change -> change.configEntry().name().equals("cleanup.policy") && !"compact".equals(change.configEntry().value()))) {
-                refuseInternal(target, List.of(name), "has to stay compacted");
+                refuseInternal(target, List.of(name), "must stay compacted");
             }
             if (!changes.isEmpty()) {
                 Answers.of(admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes)).all());
@@ -156,7 +156,7 @@ final class Topics implements Runnable {
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete topics and all their records.")
     int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
             @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) List<String> options,
-            @Option(names = "--if-exists", description = "A topic that is not there is no failure.") boolean lenient) throws IOException, InterruptedException {
+            @Option(names = "--if-exists", description = "Do not fail if a topic does not exist.") boolean lenient) throws IOException, InterruptedException {
         List<String> names = KafkaSpelling.names(command("delete"), "topic", parameters, options);
         try (Admin admin = target.admin()) {
             refuseInternal(target, names, "cannot be deleted");
@@ -172,7 +172,7 @@ final class Topics implements Runnable {
                         throw Answers.absent("topic", name, Answers.of(admin.listTopics().names()));
                     }
                 }
-                output.done((deleted ? "deleted " : "there was no ") + name, row("name", name, "deleted", deleted));
+                output.done((deleted ? "deleted " : "does not exist: ") + name, row("name", name, "deleted", deleted));
             }
         }
         return 0;
@@ -185,11 +185,11 @@ final class Topics implements Runnable {
     private static void refuseInternal(KafkaTarget target, List<String> names, String rule) throws IOException {
         Optional<String> internal = target.unmarkedInternalTopics().stream().filter(names::contains).findFirst();
         if (internal.isPresent()) {
-            throw new IOException("topic " + internal.get() + " holds the platform's own state, such as its connectors and their offsets, and " + rule);
+            throw new IOException("topic " + internal.get() + " holds Millrace's internal state, such as connectors and their offsets, and " + rule);
         }
     }
 
-    /** Amounts such as 7d or 64MiB as the plain numbers that brokers take. */
+    /** Converts values with units, such as 7d or 64MiB, to the plain numbers that brokers accept. */
     static Map<String, String> withoutUnits(CommandLine line, Map<String, String> settings) {
         Map<String, String> plain = new LinkedHashMap<>();
         Optional.ofNullable(settings).orElse(Map.of()).forEach((key, value) -> {
@@ -217,7 +217,7 @@ final class Topics implements Runnable {
         return nodes.stream().map(Node::id).toList();
     }
 
-    /** @param fields names and values in turn */
+    /** @param fields alternating names and values */
     static Map<String, Object> row(Object... fields) {
         Map<String, Object> row = new LinkedHashMap<>();
         for (int i = 0; i < fields.length; i += 2) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "user", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
-        description = "Add, list or remove those who can log in to the running platform, and let them read and write topics.")
+        description = "Add, list or remove users, and grant them access to topics.")
 final class Users implements Runnable {
 
     @CommandLine.Spec
@@ -38,8 +38,8 @@ final class Users implements Runnable {
         spec.commandLine().usage(System.out);
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List users; on a terminal, each with the ACLs that name it. Super users need none.")
-    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = "--rights", description = "Show the ACLs in a pipe or file, too.") boolean rights)
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List users. On a terminal, also shows their ACLs. Super users need no ACLs.")
+    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = "--rights", description = "Show the ACLs even if the output is redirected.") boolean rights)
             throws IOException, InterruptedException {
         // Scripts read one name from each line.
         boolean namesOnly = !rights && !output.isJson() && !Terminal.showsOutput();
@@ -52,32 +52,32 @@ final class Users implements Runnable {
             if (output.isJson()) {
                 rows.add(Topics.row("name", name, "acls", own == null ? null : AclText.rows(own)));
             } else {
-                // Not a table, which would shorten the rights on a terminal.
-                System.out.println(Printable.of(own == null ? name : name + " ".repeat(width - name.length() + 2) + (own.isEmpty() ? "no ACLs, so no rights unless in super.users" : AclText.summary(own))));
+                // Not a table, which would truncate the ACLs on a terminal.
+                System.out.println(Printable.of(own == null ? name : name + " ".repeat(width - name.length() + 2) + (own.isEmpty() ? "no ACLs, so no permissions unless in super.users" : AclText.summary(own))));
             }
         }
         return output.isJson() ? output.whole(rows) : 0;
     }
 
-    /** @return null if they cannot be read, as when only the REST port is reachable; the names are worth printing all the same */
+    /** @return null if the ACLs cannot be read, as when only the REST port is reachable; the names are still listed */
     private static Collection<AclBinding> acls(KafkaTarget target) throws InterruptedException {
         try (Admin admin = target.ownAdmin()) {
             return Acls.all(admin);
         } catch (IOException failed) {
-            System.err.println("warning: rights are not shown: " + failed.getMessage());
+            System.err.println("warning: cannot list ACLs: " + failed.getMessage());
             return null;
         }
     }
 
     @Command(name = "add", sortOptions = false, mixinStandardHelpOptions = true,
-            description = {"Add a user, or give one another password. Without --password-stdin it gets one that nobody guesses, which is printed.",
-                "To change a user's rights and keep the password, use 'millrace acl grant'."})
+            description = {"Add a user, or change a user's password. Without --password-stdin, generates a random password and prints it.",
+                "To change a user's permissions and keep the password, use 'millrace acl grant'."})
     int add(@Mixin KafkaTarget target, @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--read", paramLabel = "TOPIC", description = "Let the user read the topic, in any group; TOPIC* for all that begin so. Repeatable, or a list with commas.")
+            @Option(names = "--read", paramLabel = "TOPIC", description = "Allow reading the topic with any consumer group. TOPIC* is a prefix. Repeatable or comma-separated.")
             List<String> readable,
-            @Option(names = "--write", paramLabel = "TOPIC", description = "Let the user write to the topic, and create it; likewise.") List<String> writable,
-            @Option(names = "--transactional-id", paramLabel = "ID", split = ",", description = "Let the user write in transactions with this id; likewise.") List<String> ids,
-            @Option(names = "--password-stdin", description = "Read the password from the first line of the standard input.") boolean given)
+            @Option(names = "--write", paramLabel = "TOPIC", description = "Allow writing to and creating the topic. Same format as --read.") List<String> writable,
+            @Option(names = "--transactional-id", paramLabel = "ID", split = ",", description = "Allow transactions with this transactional id. Same format as --read.") List<String> ids,
+            @Option(names = "--password-stdin", description = "Read the password from the first line of standard input.") boolean given)
             throws IOException, InterruptedException {
         List<String> read;
         List<String> write;
@@ -92,21 +92,21 @@ final class Users implements Runnable {
         }
         String password = given ? new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine() : Passwords.random();
         if (password == null || password.isBlank()) {
-            throw new IOException("there is no password on the standard input; write it there, such as: echo PASSWORD | millrace user add " + name + " --password-stdin");
+            throw new IOException("no password on standard input; pass it like this: echo PASSWORD | millrace user add " + name + " --password-stdin");
         }
         Rest node = target.ownNode();
-        // First, so that a failure leaves no user whose new password nobody has seen.
+        // Done first, so that a failure cannot leave a user with a new password that was never printed.
         if (!transactions.isEmpty()) {
             try (Admin admin = target.ownAdmin()) {
                 Acls.create(admin, transactions);
             }
         }
         node.sendJson("PUT", "/users/" + Rest.encode(name), Map.of("password", password, "read", read, "write", write));
-        System.out.println(given ? "user " + name + " can log in" : "user " + name + " has the password " + password);
+        System.out.println(given ? "user " + name + " can now authenticate" : "user " + name + " has the password " + password);
         return 0;
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a user and the ACLs that allow it anything. Its open connections stay until they end.")
+    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a user and its ALLOW ACLs. Its open connections are not closed.")
     int remove(@Mixin RestTarget target, @Parameters(paramLabel = "NAME") String name) throws IOException {
         target.rest().send("DELETE", "/users/" + Rest.encode(name), null);
         System.out.println("removed " + name);

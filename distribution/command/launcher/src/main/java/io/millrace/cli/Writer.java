@@ -19,7 +19,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Writes records into one topic, many at a time, and knows which one failed first. One thread. */
+/** Produces records to one topic asynchronously and remembers the first failure. Not thread-safe. */
 final class Writer implements AutoCloseable {
 
     private record Failure(String what, int bytes, Exception cause) {}
@@ -35,7 +35,7 @@ final class Writer implements AutoCloseable {
     private final AtomicBoolean hasWarnedOfTimestamps = new AtomicBoolean();
     private final AtomicReference<Failure> failure = new AtomicReference<>();
 
-    /** @param json whether to print where each record is */
+    /** @param json whether to print each record's partition and offset */
     Writer(Map<String, Object> settings, String topic, Integer partition, List<Header> headers, boolean json) throws IOException {
         this.topic = topic;
         this.partition = partition;
@@ -50,7 +50,7 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /** @throws IOException also for an earlier record */
+    /** @throws IOException if this or an earlier record failed */
     void write(Draft draft) throws IOException {
         throwFailure();
         String what = draft.what();
@@ -66,7 +66,7 @@ final class Writer implements AutoCloseable {
                 written.incrementAndGet();
                 tell(place);
                 if (timestamp != null && timestamp != place.timestamp() && !hasWarnedOfTimestamps.getAndSet(true)) {
-                    System.err.println("warning: timestamps are not kept, because " + topic + " has message.timestamp.type=LogAppendTime");
+                    System.err.println("warning: timestamps are not preserved, because " + topic + " has message.timestamp.type=LogAppendTime");
                 }
             });
         } catch (KafkaException failed) {
@@ -75,7 +75,7 @@ final class Writer implements AutoCloseable {
         throwFailure();
     }
 
-    /** How many partitions the topic has. Like a record, it has the cluster create a missing topic. */
+    /** Returns the partition count. Like a produce request, this triggers auto-creation of a missing topic. */
     int partitions(String what) throws IOException {
         try {
             return producer.partitionsFor(topic).size();
@@ -91,14 +91,14 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /** @return how many records are acknowledged, which is all */
+    /** Waits until all records are acknowledged and returns their number. */
     long finish() throws IOException {
         producer.flush();
         throwFailure();
         return written.get();
     }
 
-    /** What has become of the records before one that failed. */
+    /** Returns a suffix for an error message that says how many records were written. */
     String before() {
         producer.flush();
         long count = written.get();
@@ -115,18 +115,18 @@ final class Writer implements AutoCloseable {
     private IOException told(Failure first) {
         Exception cause = first.cause();
         if (cause instanceof RecordTooLargeException) {
-            return new IOException(first.what() + " has " + first.bytes() + " bytes, more than " + topic + " takes; 'millrace topic alter " + topic
-                    + " --set max.message.bytes=N' changes that" + before(), cause);
+            return new IOException(first.what() + " is " + first.bytes() + " bytes, which exceeds the limit of topic " + topic + "; raise it with 'millrace topic alter " + topic
+                    + " --set max.message.bytes=N'" + before(), cause);
         }
         if (cause instanceof TimeoutException && cause.getMessage().contains("not present in metadata")) {
             if (cause.getMessage().startsWith("Partition")) {
-                return new IOException(first.what() + ": there is no " + (partition == null ? "such partition" : "partition " + partition) + " of a topic " + topic
-                        + "; 'millrace topic describe " + topic + "' shows those that there are" + before(), cause);
+                return new IOException(first.what() + ": topic " + topic + " has no " + (partition == null ? "such partition" : "partition " + partition)
+                        + "; 'millrace topic describe " + topic + "' shows its partitions" + before(), cause);
             }
-            // Without the broker's error as the cause, no broker has answered at all.
+            // Without a broker's error as the cause, no broker responded at all.
             if (cause.getCause() instanceof UnknownTopicOrPartitionException || cause.getCause() instanceof LeaderNotAvailableException) {
-                return new IOException("there is no topic " + topic + " after " + WAIT_MILLIS / 1000 + " s: the cluster makes none by itself, or is slow; 'millrace topic create "
-                        + topic + "' makes it", cause);
+                return new IOException("topic " + topic + " does not exist after " + WAIT_MILLIS / 1000 + " s: automatic topic creation is disabled or slow; create it with 'millrace topic create "
+                        + topic + "'", cause);
             }
         }
         return new IOException(first.what() + ": " + Answers.told(cause).getMessage() + before(), cause);

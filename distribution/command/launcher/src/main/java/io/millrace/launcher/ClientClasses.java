@@ -23,8 +23,8 @@ import javax.security.auth.login.AppConfigurationEntry;
 import org.osgi.framework.Constants;
 
 /**
- * Makes the classes that the settings of Kafka's clients name, such as SASL callback handlers and login modules,
- * visible to every client in the process: their jars become a fragment of the Kafka bundle.
+ * Makes the classes named in Kafka client settings, such as SASL callback handlers and login modules, visible to
+ * every client in the process. Their jars become a fragment of the Kafka bundle.
  */
 final class ClientClasses {
 
@@ -41,7 +41,7 @@ final class ClientClasses {
     /**
      * @param always jars to attach even if no setting names one of their classes
      * @return the jars and directories to attach
-     * @throws StartFailure if a class that this node's own clients or its REST login need is nowhere
+     * @throws StartFailure if a class needed by this node's own clients or its REST authentication is not found
      */
     static List<Path> needed(Map<String, String> settings, WorkerClassPath classes, List<Path> always)
             throws StartFailure {
@@ -50,7 +50,7 @@ final class ClientClasses {
             String key = setting.getKey();
             for (String name : classNames(CLIENT.matcher(key).replaceFirst(""), setting.getValue(), settings)) {
                 Optional<List<Path>> found = classes.find(name, settings.getOrDefault("plugin.path", ""));
-                // As on a worker, what only connectors' clients lack fails their tasks and not the start.
+                // As on a worker, a class that only connectors' clients need fails their tasks, not the startup.
                 if (found.isEmpty() && !CLIENT.matcher(key).find()) {
                     throw WorkerClassPath.missing(key, name);
                 }

@@ -16,9 +16,9 @@ record ConfigKey(String name, Type type, String defaultValue, String description
     private static final Pattern COMMENT = Pattern.compile("\\s+[#!].*");
 
     enum Type {
-        STRING("text"), LIST("a list with commas"), PASSWORD("text"), INT("a whole number from -2147483648 to 2147483647"), LONG("a whole number"),
+        STRING("a string"), LIST("a comma-separated list"), PASSWORD("a string"), INT("an integer from -2147483648 to 2147483647"), LONG("an integer"),
         DOUBLE("a number"), BOOLEAN("true or false"),
-        ADDRESS("HOST:PORT, such as 127.0.0.1:9092"), PATH("a file or folder");
+        ADDRESS("HOST:PORT, such as 127.0.0.1:9092"), PATH("a file or directory path");
 
         private final String expectation;
 
@@ -31,14 +31,14 @@ record ConfigKey(String name, Type type, String defaultValue, String description
     static ConfigKey parse(String name, String declaration) {
         String[] parts = declaration.split("\\|", 3);
         if (parts.length < 3) {
-            throw new IllegalArgumentException("configuration key " + name + " is declared as '" + declaration + "'; expected: type | default | what it does");
+            throw new IllegalArgumentException("setting " + name + " is declared as '" + declaration + "'; expected: type | default | description");
         }
         for (Type type : Type.values()) {
             if (type.name().equalsIgnoreCase(parts[0].strip())) {
                 return new ConfigKey(name, type, parts[1].strip(), parts[2].strip());
             }
         }
-        throw new IllegalArgumentException("configuration key " + name + " is declared with the unknown type '" + parts[0].strip() + "'");
+        throw new IllegalArgumentException("setting " + name + " is declared with the unknown type '" + parts[0].strip() + "'");
     }
 
     /**
@@ -71,8 +71,8 @@ record ConfigKey(String name, Type type, String defaultValue, String description
         return switch (type) {
             case INT, LONG, DOUBLE -> Quantity.mend(name, bare(value));
             case BOOLEAN -> switch (bare(value).toLowerCase(Locale.ROOT)) {
-                case "yes", "on", "1", "y", "t", "enabled" -> "; write true";
-                case "no", "off", "0", "n", "f", "disabled" -> "; write false";
+                case "yes", "on", "1", "y", "t", "enabled" -> "; use true";
+                case "no", "off", "0", "n", "f", "disabled" -> "; use false";
                 default -> "";
             };
             default -> "";

@@ -53,7 +53,7 @@ final class Configuration {
                 continue;
             }
             if (key == null && foreign.mend(name) != null) {
-                refused.add(source + ": " + name + " has no effect here: " + foreign.mend(name));
+                refused.add(source + ": " + name + " is not supported: " + foreign.mend(name));
                 continue;
             }
             if (key == null) {
@@ -65,7 +65,7 @@ final class Configuration {
             }
             if (key == null) {
                 String nearest = NearestName.of(name, declared.keySet());
-                refused.add(source + ": unknown configuration key " + name + (nearest == null ? "" : "; the nearest known one is " + nearest));
+                refused.add(source + ": unknown setting " + name + (nearest == null ? "" : "; the closest known setting is " + nearest));
                 continue;
             }
             String read = key.read(value);
@@ -83,7 +83,7 @@ final class Configuration {
             warnings.add(source + ": " + passedOverAs + ": " + String.join(", ", brokers));
         }
         if (!ignored.isEmpty()) {
-            warnings.add(source + ": these keys of Kafka have no meaning here and are ignored (docs/configuration.md says why): " + String.join(", ", ignored));
+            warnings.add(source + ": these Kafka settings do not apply to Millrace and are ignored (see docs/configuration.md): " + String.join(", ", ignored));
         }
     }
 

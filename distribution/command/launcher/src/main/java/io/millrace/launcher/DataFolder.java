@@ -35,7 +35,7 @@ final class DataFolder implements AutoCloseable {
 
     static DataFolder claim(Path folder) throws StartFailure {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
-            throw new StartFailure("data folder " + folder + " is a file; give another one with --data");
+            throw new StartFailure("data directory " + folder + " is a file; specify another one with --data");
         }
         try {
             boolean used = Files.isDirectory(folder.resolve("logs"));
@@ -43,8 +43,8 @@ final class DataFolder implements AutoCloseable {
             Files.createDirectories(folder.resolve("logs"));
             long free = Files.getFileStore(folder).getUsableSpace();
             if (!used && free < LEAST_FREE_BYTES) {
-                throw new StartFailure("data folder " + folder + ": its disk is full (" + (free >> 20) + " MB free, at least "
-                        + (LEAST_FREE_BYTES >> 20) + " needed); make room or give another folder with --data");
+                throw new StartFailure("data directory " + folder + ": its disk is full (" + (free >> 20) + " MB free, at least "
+                        + (LEAST_FREE_BYTES >> 20) + " needed); free some space or specify another directory with --data");
             }
             ProcessLock lock = lock(folder);
             try {
@@ -56,8 +56,8 @@ final class DataFolder implements AutoCloseable {
                 throw failed;
             }
         } catch (IOException unusable) {
-            throw new StartFailure("cannot write to the data folder " + folder + " (" + unusable.getMessage() + "); make it writable for user "
-                    + System.getProperty("user.name") + " or give another one with --data", unusable);
+            throw new StartFailure("cannot write to the data directory " + folder + " (" + unusable.getMessage() + "); make it writable for user "
+                    + System.getProperty("user.name") + " or specify another one with --data", unusable);
         }
     }
 
@@ -70,7 +70,7 @@ final class DataFolder implements AutoCloseable {
             lock = ProcessLock.take(file);
         }
         if (lock.isEmpty()) {
-            throw new StartFailure("data folder " + folder + " is in use by process " + ProcessLock.owner(file) + "; stop that one or give another folder with --data");
+            throw new StartFailure("data directory " + folder + " is in use by process " + ProcessLock.owner(file) + "; stop that process or specify another directory with --data");
         }
         return lock.get();
     }

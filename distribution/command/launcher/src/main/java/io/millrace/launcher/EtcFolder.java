@@ -29,8 +29,8 @@ record EtcFolder(Path folder) {
     void check() throws StartFailure {
         if (!Files.isDirectory(folder)) {
             throw new StartFailure(Files.exists(folder)
-                    ? folder + " is a file; give --etc the folder of " + SETTINGS + ", such as " + folder.getParent()
-                    : "the configuration folder " + folder + " does not exist; make it, or give another one with --etc");
+                    ? folder + " is a file; --etc takes the directory that contains " + SETTINGS + ", such as " + folder.getParent()
+                    : "the configuration directory " + folder + " does not exist; create it, or specify another one with --etc");
         }
     }
 
@@ -45,7 +45,7 @@ record EtcFolder(Path folder) {
             Map<String, String> settings = text.properties();
             configuration.apply(file.toString(), settings);
             if (!text.isUnicode() && settings.values().stream().anyMatch(value -> value.chars().anyMatch(letter -> letter > LAST_OF_ASCII))) {
-                configuration.warn(file + " is not in UTF-8, and letters with accents may be others than meant; save it as UTF-8");
+                configuration.warn(file + " is not valid UTF-8, so non-ASCII characters may be misread; save it as UTF-8");
             }
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new StartFailure("cannot read " + file + ": " + (unreadable instanceof IOException ? unreadable.toString() : unreadable.getMessage()), unreadable);
@@ -58,13 +58,13 @@ record EtcFolder(Path folder) {
         for (Path entry : entries(folder)) {
             String mend = isKnown(entry) ? null : mend(entry);
             if (mend != null) {
-                lines.add(entry + " is not read; " + mend);
+                lines.add(entry + " is ignored; " + mend);
             }
         }
         // Of connectors the connect runtime tells the same.
         for (Path entry : entries(folder.resolve(JOBS))) {
             if (entry.getFileName().toString().matches("(?i).*(\\.json\\..+|\\.ya?ml|\\.properties)") && !KEPT.matcher(entry.getFileName().toString()).matches()) {
-                lines.add(entry + " is not read; the names of job files end in .json");
+                lines.add(entry + " is ignored; job file names must end in .json");
             }
         }
         return lines;
@@ -89,19 +89,19 @@ record EtcFolder(Path folder) {
         }
         if (Files.isDirectory(entry)) {
             if (Files.exists(entry.resolve(SETTINGS))) {
-                return "give --etc " + entry + " if its " + SETTINGS + " is meant";
+                return "pass --etc " + entry + " to use its " + SETTINGS;
             }
             String meant = meant(name, FOLDERS);
-            return meant == null ? null : "is " + meant + " meant?";
+            return meant == null ? null : "did you mean " + meant + "?";
         }
         if (KAFKAS.matcher(name).matches()) {
-            return "settings are in " + SETTINGS;
+            return "settings belong in " + SETTINGS;
         }
         if (name.toLowerCase(Locale.ROOT).matches(".*\\.json(\\.txt)?")) {
-            return "connectors are in the folder connectors, and jobs in jobs";
+            return "connector files belong in connectors/ and job files in jobs/";
         }
         String meant = name.matches("(?i)millrace(\\.[a-z]+)?") ? SETTINGS : meant(name.replaceFirst("(?i)\\.txt$", ""), FILES);
-        return meant == null ? null : "is " + meant + " meant?";
+        return meant == null ? null : "did you mean " + meant + "?";
     }
 
     private static String meant(String name, List<String> known) {

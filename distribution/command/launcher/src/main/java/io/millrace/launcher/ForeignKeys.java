@@ -20,7 +20,7 @@ final class ForeignKeys {
         declarations.forEach((name, declaration) -> {
             String[] parts = declaration.split("\\|", 2);
             if (parts.length < 2 || !parts[0].strip().equals(IGNORED) && !parts[0].strip().equals("refused")) {
-                throw new IllegalArgumentException("foreign key " + name + " is declared as '" + declaration + "'; expected: ignored | why, or refused | mend");
+                throw new IllegalArgumentException("unsupported Kafka setting " + name + " is declared as '" + declaration + "'; expected: ignored | reason, or refused | fix");
             }
             keys.put(name, new String[] {parts[0].strip(), parts[1].strip()});
         });

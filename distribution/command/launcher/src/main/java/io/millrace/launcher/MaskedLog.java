@@ -30,7 +30,7 @@ final class MaskedLog extends EncoderBase<ILoggingEvent> {
         this.mask = mask;
     }
 
-    /** Only where logback is what logs. */
+    /** Installs the mask whenever its service is registered. Does nothing unless logback is the logging backend. */
     @SuppressWarnings("unchecked") // The service's contract.
     static void follow(BundleContext framework) {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers)) {

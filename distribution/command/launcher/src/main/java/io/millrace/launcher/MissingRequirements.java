@@ -47,11 +47,11 @@ final class MissingRequirements {
     private static String sentence(Bundle bundle, BundleRequirement requirement) {
         String filter = requirement.getDirectives().getOrDefault("filter", "");
         if (requirement.getNamespace().equals(PackageNamespace.PACKAGE_NAMESPACE)) {
-            return bundle.getSymbolicName() + " needs package " + first(PACKAGE, filter)
+            return bundle.getSymbolicName() + " requires package " + first(PACKAGE, filter)
                     + (filter.contains("version>=") ? " from version " + first(FROM, filter) + (first(BELOW, filter).isEmpty() ? "" : " to below " + first(BELOW, filter)) : "")
                     + ", which no bundle exports";
         }
-        return bundle.getSymbolicName() + " needs " + requirement.getNamespace() + " " + filter + ", which nothing provides";
+        return bundle.getSymbolicName() + " requires " + requirement.getNamespace() + " " + filter + ", which nothing provides";
     }
 
     private static String first(Pattern pattern, String text) {

@@ -13,8 +13,8 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * Ports that a node chose itself, since others on its machine have the usual ones. They are kept with its data, so that clients and other nodes find it again.
- * What the user sets comes before them.
+ * Ports that a node chose because other nodes on its host use the defaults. They are stored in the data directory, so
+ * that the node keeps its addresses across restarts. Explicit settings take precedence.
  */
 final class OwnPorts {
 
@@ -26,8 +26,8 @@ final class OwnPorts {
     }
 
     /**
-     * @param chooses whether the node chooses some if it has none
-     * @return addresses by configuration key; empty if it has none
+     * @param chooseIfAbsent whether to choose ports if none are stored
+     * @return addresses by setting name; empty if the node has none
      */
     static Map<String, String> of(Path data, boolean chooses) throws StartFailure {
         Path file = data.resolve(FILE);
@@ -43,7 +43,7 @@ final class OwnPorts {
             }
             return chooses ? choose(file) : Map.of();
         } catch (IOException unusable) {
-            throw new StartFailure(file + " cannot be used: " + unusable.getMessage() + "; make it readable, or set listen and http.listen yourself", unusable);
+            throw new StartFailure(file + " cannot be used: " + unusable.getMessage() + "; make it readable, or set listen and http.listen explicitly", unusable);
         }
     }
 
@@ -60,7 +60,7 @@ final class OwnPorts {
         }
         Files.createDirectories(file.getParent());
         try (Writer writer = Files.newBufferedWriter(file)) {
-            chosen.store(writer, "Chosen when this node joined others on its machine. listen and http.listen in millrace.properties come before these.");
+            chosen.store(writer, "Chosen when this node joined a cluster on the same host. listen and http.listen in millrace.properties take precedence.");
         }
         return addresses;
     }

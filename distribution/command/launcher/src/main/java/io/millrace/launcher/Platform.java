@@ -112,7 +112,7 @@ public final class Platform {
             } catch (BundleException | IOException | StartFailure failed) {
                 log.info("start failed", failed);
                 halt(framework);
-                throw failed instanceof StartFailure failure ? failure : new StartFailure("the OSGi framework does not start: " + StartFailure.message(failed), failed);
+                throw failed instanceof StartFailure failure ? failure : new StartFailure("the OSGi framework failed to start: " + StartFailure.message(failed), failed);
             }
         } catch (StartFailure failed) {
             release(data);
@@ -127,7 +127,7 @@ public final class Platform {
             etc.check();
         }
         if (options.isRemote()) {
-            configuration.passOver(SystemBundles.brokerKeys(options.home()).keySet(), "settings of the broker, which is not started here");
+            configuration.passOver(SystemBundles.brokerKeys(options.home()).keySet(), "these broker settings are ignored because this node runs no broker");
         }
         configuration.apply(options.data().toString(), OwnPorts.of(options.data(), options.overrides().containsKey(Options.JOIN)));
         etc.apply(configuration);
@@ -235,7 +235,7 @@ public final class Platform {
             if (bundle.adapt(BundleStartLevel.class).getStartLevel() <= LAST_REQUIRED_LEVEL) {
                 throw new StartFailure(StartFailure.message(failed), failed);
             }
-            log().warn("{} does not start: {}; everything else runs", bundle.getSymbolicName(), StartFailure.message(failed), failed);
+            log().warn("bundle {} failed to start: {}; the other bundles keep running", bundle.getSymbolicName(), StartFailure.message(failed), failed);
         }
     }
 
@@ -247,7 +247,7 @@ public final class Platform {
             Class<?> contract = reference.getBundle().loadClass(BROKER);
             ready.complete((String) contract.getMethod("advertised").invoke(broker));
         } catch (ReflectiveOperationException | RuntimeException strange) {
-            log().warn("the broker does not tell where it listens; taking the configured address", strange);
+            log().warn("cannot get the listener address from the broker; using the configured address", strange);
             ready.complete(values.getOrDefault("listen", ""));
         }
     }
@@ -324,11 +324,11 @@ public final class Platform {
             return;
         }
         // Of account where it still waits for the cluster.
-        ready.completeExceptionally(new StartFailure("the platform was stopped before it was ready"));
+        ready.completeExceptionally(new StartFailure("the node was stopped before it was ready"));
         try {
             framework.stop();
             if (framework.waitForStop(STOP_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
-                log().warn("not everything stopped within {} ms; what is left ends with the process", STOP_MILLIS);
+                log().warn("shutdown did not complete within {} ms; the remaining components stop when the process exits", STOP_MILLIS);
             }
         } catch (BundleException failed) {
             log().warn("stop failed", failed);
@@ -365,7 +365,7 @@ public final class Platform {
         try {
             data.close();
         } catch (IOException failed) {
-            log().warn("cannot remove the announcement of this instance", failed);
+            log().warn("cannot remove the file that marks this node as running", failed);
         }
     }
 

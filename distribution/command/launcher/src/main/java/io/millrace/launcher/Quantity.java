@@ -59,8 +59,8 @@ public final class Quantity {
         if (power < 1) {
             return "";
         }
-        return "; write " + scaled(form.group(1), 1L << 10 * power, 1) + ", or " + BigDecimal.TEN.pow(3 * power).multiply(new BigDecimal(form.group(1)))
-                + " if its unit is 1000";
+        return "; use " + scaled(form.group(1), 1L << 10 * power, 1) + ", or " + BigDecimal.TEN.pow(3 * power).multiply(new BigDecimal(form.group(1)))
+                + " for decimal units";
     }
 
     private static boolean isBytes(String key) {

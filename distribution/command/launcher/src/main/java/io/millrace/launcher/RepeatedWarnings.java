@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Lets a warning or error of Kafka's clients pass once a minute. Each client tells of each try to reach a broker, which makes hundreds of lines a minute while
- * a cluster is away. Named in {@code logback.xml}. Thread-safe.
+ * Limits each distinct warning or error of Kafka's clients to once a minute. Every client logs every connection
+ * attempt, which is hundreds of lines a minute while a cluster is down. Named in {@code logback.xml}. Thread-safe.
  */
 public final class RepeatedWarnings extends Filter<ILoggingEvent> {
 
     private static final String CLIENTS = "org.apache.kafka.clients.";
-    /** What differs from client to client and from try to try. */
+    /** The parts of a message that vary between clients and attempts. */
     private static final Pattern CIRCUMSTANCES = Pattern.compile("^(\\[[^]]*] )+|-?\\d+");
     private static final long MINUTE_MILLIS = 60_000;
     private static final int MOST_KINDS = 200;

@@ -44,7 +44,7 @@ final class SystemBundles {
             sorted(folder, home).stream().filter(SystemBundles::isBundle).forEach(file -> files.add(new BundleFile(EXTRA_LEVEL, file)));
         }
         if (files.isEmpty()) {
-            throw new StartFailure("no bundles in " + system + "; unpack the distribution again, or set millrace.home to its folder");
+            throw new StartFailure("no bundles in " + system + "; unpack the distribution again, or set millrace.home to its directory");
         }
         return files;
     }
@@ -57,7 +57,7 @@ final class SystemBundles {
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.sorted().toList();
         } catch (IOException absent) {
-            throw new StartFailure("cannot read " + folder + "; unpack the distribution again, or set millrace.home to its folder (it is " + home + ")", absent);
+            throw new StartFailure("cannot read " + folder + "; unpack the distribution again, or set millrace.home to its directory (it is " + home + ")", absent);
         }
     }
 

@@ -38,8 +38,8 @@ record WorkerClassPath(List<Path> platform, List<Path> classPath) {
     }
 
     /**
-     * The jars and directories that a class needs besides the platform's: those of the class path, or of the one
-     * plugin that has it. Empty if the class is nowhere.
+     * Returns the jars and directories that a class needs besides the platform's: those of the class path, or of the
+     * plugin that contains it. Empty if the class is not found.
      *
      * @param pluginPath the value of {@code plugin.path}
      */
@@ -63,7 +63,7 @@ record WorkerClassPath(List<Path> platform, List<Path> classPath) {
     }
 
     static StartFailure missing(String setting, String className) {
-        return new StartFailure(setting + " names the class " + className + ", which is in no jar of CLASSPATH or"
+        return new StartFailure(setting + " names the class " + className + ", which was not found in CLASSPATH or"
                 + " plugin.path; add its jar to CLASSPATH, or put it into a directory below plugin.path");
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What Kafka's start scripts give a worker besides its file: {@code CLASSPATH} and {@code KAFKA_OPTS}. */
+/** The environment that Kafka's start scripts pass to a worker: {@code CLASSPATH} and {@code KAFKA_OPTS}. */
 final class WorkerEnvironment {
 
     private static final int KAFKA_LEVEL = 35;
@@ -38,7 +38,7 @@ final class WorkerEnvironment {
     }
 
     /**
-     * The bundles, followed by the fragment with the classes of Kafka's clients if one is needed.
+     * Returns the bundles, followed by the fragment with classes for Kafka's clients if one is needed.
      *
      * @param directory where the fragment is written
      */

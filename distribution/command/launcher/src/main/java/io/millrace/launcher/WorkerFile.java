@@ -11,23 +11,23 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The properties file of a Kafka Connect worker in distributed mode. Missing settings have a worker's defaults.
- * Settings that mean nothing here are named in a warning, unless they protect the worker: those fail the start.
+ * The properties file of a Kafka Connect worker in distributed mode. Missing settings get a worker's defaults.
+ * Unsupported settings are listed in a warning, but unsupported security settings fail the startup.
  *
- * @param written  as the file has them
- * @param settings as they are here, with variables replaced
+ * @param rawSettings as written in the file
+ * @param settings translated for this node, with variables resolved
  */
 record WorkerFile(Path file, Map<String, String> written, Map<String, String> settings) {
 
     private static final List<String> NEEDED =
             List.of("group.id", "config.storage.topic", "offset.storage.topic", "status.storage.topic");
-    /** The REST logins of Confluent's workers, and anything else about listeners, extensions or TLS. */
+    /** REST authentication of Confluent's workers, and all other settings for listeners, extensions or TLS. */
     private static final Pattern PROTECTS = Pattern.compile("authentication\\..*|rest\\.servlet\\.initializor\\.classes"
             + "|(admin\\.)?listeners\\..*|rest\\.extension.*|security\\..*");
 
     static WorkerFile read(Path file, WorkerClassPath classes) throws StartFailure {
         if (!Files.isRegularFile(file)) {
-            throw new StartFailure(file + " is no file; give --connect-distributed the properties file that the worker was started with");
+            throw new StartFailure(file + " is not a file; pass the worker's properties file to --connect-distributed");
         }
         Map<String, String> written = new TreeMap<>();
         try {
@@ -38,10 +38,10 @@ record WorkerFile(Path file, Map<String, String> written, Map<String, String> se
         Map<String, String> settings = new WorkerVariables(file.toString(), written, classes).resolved();
         List<String> missing = NEEDED.stream().filter(key -> settings.getOrDefault(key, "").isBlank()).toList();
         if (!missing.isEmpty()) {
-            throw new StartFailure(file + " is not the file of a Kafka Connect worker in distributed mode: it lacks " + String.join(", ", missing)
+            throw new StartFailure(file + " is not the configuration of a distributed Kafka Connect worker: it is missing " + String.join(", ", missing)
                     + (settings.containsKey("offset.storage.file.filename") ? "; put the connectors of a standalone worker into etc/connectors and start with --kafka" : ""));
         }
-        // What a worker has where its file says nothing.
+        // Kafka Connect's defaults.
         settings.putIfAbsent("bootstrap.servers", "localhost:9092");
         settings.putIfAbsent("exactly.once.source.support", "disabled");
         WorkerListeners.translate(file.toString(), settings);
@@ -62,8 +62,8 @@ record WorkerFile(Path file, Map<String, String> written, Map<String, String> se
                 .filter(key -> !settings.get(key).isBlank() && !settings.get(key).strip().equalsIgnoreCase("none"))
                 .toList();
         if (!protecting.isEmpty()) {
-            throw new StartFailure(file + ": " + String.join(", ", protecting) + " cannot be honoured here, and the"
-                    + " node would be less protected than the worker; docs/on-your-kafka.md has the settings that work");
+            throw new StartFailure(file + ": " + String.join(", ", protecting) + " is not supported, and without it the"
+                    + " node would be less secure than the worker; see docs/on-your-kafka.md for the supported settings");
         }
         try {
             configuration.apply(file.toString(), known);
@@ -71,11 +71,11 @@ record WorkerFile(Path file, Map<String, String> written, Map<String, String> se
             throw new StartFailure(withVariables(refused.getMessage()));
         }
         if (!others.isEmpty()) {
-            configuration.warn(file + ": these settings of the worker have no meaning here: " + String.join(", ", others));
+            configuration.warn(file + ": these worker settings do not apply to Millrace and are ignored: " + String.join(", ", others));
         }
     }
 
-    /** The values of variables may be secrets. */
+    /** Replaces resolved values in a message by their variables, because the values may be secrets. */
     private String withVariables(String message) {
         String shown = message;
         for (Map.Entry<String, String> setting : written.entrySet()) {

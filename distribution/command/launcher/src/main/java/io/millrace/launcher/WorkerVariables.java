@@ -25,7 +25,7 @@ final class WorkerVariables {
     private static final String PROVIDERS = "config.providers";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*):[^}]*}");
     private static final String KAFKAS = "org.apache.kafka.common.config.provider.";
-    /** The providers that need no class here. */
+    /** The providers that need no class setting. */
     private static final Map<String, String> BUILT_IN = Map.of("file", KAFKAS + "FileConfigProvider",
             "env", KAFKAS + "EnvVarConfigProvider", "dir", KAFKAS + "DirectoryConfigProvider",
             "directory", KAFKAS + "DirectoryConfigProvider");

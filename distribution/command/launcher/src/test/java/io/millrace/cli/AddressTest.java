@@ -24,7 +24,7 @@ class AddressTest {
         assertThatThrownBy(() -> Address.parse(typed, 9092)).isInstanceOf(IOException.class).hasMessageContainingAll("'" + typed + "'", "HOST:PORT");
     }
 
-    /** A node in a container listens so. */
+    /** A node in a container listens on a wildcard address. */
     @Test
     void nobodyCallsAllAddressesOfAMachine() throws IOException {
         assertThat(Address.parse("0.0.0.0:9092", 0).reachedAs("localhost")).hasToString("localhost:9092");

@@ -13,7 +13,7 @@ class ConnectorSettingsTest {
     @Test
     void aSettingThatIsNearlyAnotherIsTold() {
         assertThat(ConnectorSettings.doubts(Map.of("fil", "notes.txt", "topic", "notes", "value.convertr", "x"), KNOWN)).containsExactly(
-                "The connector knows no setting fil; is file meant?", "The connector knows no setting value.convertr; is value.converter meant?");
+                "warning: unknown connector setting fil; did you mean file?", "warning: unknown connector setting value.convertr; did you mean value.converter?");
     }
 
     @Test

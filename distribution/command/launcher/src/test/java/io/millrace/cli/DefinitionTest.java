@@ -47,9 +47,9 @@ class DefinitionTest {
     void aBrokenFileIsNamedWithThePlace() throws IOException {
         String file = file("c.json", "{\"name\": \"a\",\n\"config\" {}}");
         assertThatThrownBy(() -> Definition.of(List.of(file), FIELDS)).isInstanceOf(IOException.class).hasMessageContainingAll(file, "line 2");
-        assertThatThrownBy(() -> Definition.of(List.of("absent.json"), FIELDS)).hasMessageContaining("there is no file absent.json");
+        assertThatThrownBy(() -> Definition.of(List.of("absent.json"), FIELDS)).hasMessageContaining("file absent.json does not exist");
         String list = file("list.json", "[]");
-        assertThatThrownBy(() -> Definition.of(List.of(list), FIELDS)).hasMessageContaining("no object");
+        assertThatThrownBy(() -> Definition.of(List.of(list), FIELDS)).hasMessageContaining("expected a JSON object");
     }
 
     private String file(String name, String text) throws IOException {

@@ -120,20 +120,20 @@ class MainTest {
     @Test
     void whereNothingRunsTheFolderIsNamed() {
         assertThat(Main.run("stop", "--data", folder.toString())).isEqualTo(1);
-        assertThat(output.toString().lines()).singleElement().asString().contains("no Millrace runs", folder.toString());
+        assertThat(output.toString().lines()).singleElement().asString().contains("no Millrace node is running", folder.toString());
     }
 
     @Test
     void anUnknownCommandIsToldFromAFailure() {
         assertThat(Main.run("strat")).isEqualTo(2);
-        assertThat(output.toString()).contains("strat", "is start meant?");
+        assertThat(output.toString()).contains("strat", "did you mean start?");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-        "statsu | there is no command statsu; is status meant?; see millrace --help", "sub | there is no command sub; is consume meant?",
-        "frobnicate | there are acl, capture, cluster, completion, connector, consume, copy, demo,", "plugin instal x.jar | there is no command instal; is install meant?; see millrace plugin --help",
-        "start --lisen=a:1 | there is no option --lisen=a:1; is --listen meant?", "status --dta x | is --data meant?"})
+        "statsu | unknown command statsu; did you mean status?; see millrace --help", "sub | unknown command sub; did you mean consume?",
+        "frobnicate | the commands are acl, capture, cluster, completion, connector, consume, copy, demo,", "plugin instal x.jar | unknown command instal; did you mean install?; see millrace plugin --help",
+        "start --lisen=a:1 | unknown option --lisen=a:1; did you mean --listen?", "status --dta x | did you mean --data?"})
     void aMistypedWordIsToldWithTheNearestOne(String typed, String told) {
         assertThat(Main.run(typed.split(" "))).isEqualTo(2);
         assertThat(output.toString().lines()).singleElement().asString().contains(told);

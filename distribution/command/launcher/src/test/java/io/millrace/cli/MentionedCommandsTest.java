@@ -20,16 +20,19 @@ import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Commands that sentences name, of the pages and of the product's own messages, are there and have those options. Blocks of code are typed by {@code PagesIT}. */
+/**
+ * Checks that the commands and options mentioned in the docs' prose and in the product's messages exist. Code blocks
+ * are run by {@code PagesIT}.
+ */
 class MentionedCommandsTest {
 
     private static final Path PROJECT = Path.of("..", "..", "..");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```.*?^```$");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern COMMAND = Pattern.compile("(?:^|[\\s(/])millrace ([a-z][^)]*)");
-    /** In a message; what is put together there stands for a word. */
+    /** A command quoted in a message. A concatenated expression in it counts as one argument. */
     private static final Pattern ADVISED = Pattern.compile("'(millrace [^'\\n]*)'");
-    /** Of Kafka's tools, which the pages name, too, and of the demo, which reads its own. */
+    /** Options of Kafka's tools, which the docs also mention, and of the demo, which parses its own. */
     private static final Set<String> FOREIGN = Set.of("--entity-type", "--expire", "--throttle", "--verify", "--swap", "--postgres", "--nodes");
 
     private static Stream<String> read(String folder, Predicate<String> file) throws IOException {
@@ -44,13 +47,13 @@ class MentionedCommandsTest {
         }
     }
 
-    /** What stands between backticks, a line's end in it being a space. */
+    /** Returns the inline code spans of the docs, with line breaks replaced by spaces. */
     private static List<String> code() throws IOException {
         return Stream.concat(read(".", name -> name.endsWith(".md")), read("docs", name -> name.endsWith(".md"))).map(page -> BLOCK.matcher(page).replaceAll(""))
                 .flatMap(page -> CODE.matcher(page).results()).map(found -> found.group(1).replaceAll("\\s+", " ")).toList();
     }
 
-    /** @return what the command line has against it, apart from what a sentence leaves out; empty if it is fine */
+    /** @return the parse errors, except for missing parameters, which prose may omit; empty if there are none */
     private static String fault(String words) {
         CommandLine line = new CommandLine(new Main());
         collectErrors(line);
@@ -72,9 +75,9 @@ class MentionedCommandsTest {
     @Test
     void pagesNameCommandsThatThereAre() throws IOException {
         assertThat(faults(code().stream())).isEmpty();
-        assertThat(fault("topic lst")).as("one that there is not").isNotEmpty();
-        assertThat(fault("topic list --jsn")).as("an option that there is not").isNotEmpty();
-        assertThat(fault("job delete")).as("without the name that it needs").isEmpty();
+        assertThat(fault("topic lst")).as("an unknown command").isNotEmpty();
+        assertThat(fault("topic list --jsn")).as("an unknown option").isNotEmpty();
+        assertThat(fault("job delete")).as("a missing parameter").isEmpty();
     }
 
     @Test

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** What {@code produce --json} makes of its input, which arrives in pieces of any size. */
+/** Tests how {@code produce --json} parses its input, which arrives in chunks of any size. */
 @Tag(Suite.SEEDED)
 class ProduceInputTest {
 
@@ -133,9 +133,9 @@ class ProduceInputTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"{\"key\":\"k\"} | 'value' is missing", "{\"value\":\"v\",\"vaule\":1} | no field 'vaule'", "{\"value\":17} | --value-as",
-        "{\"value\":\"a\",\"value_base64\":\"YQ==\"} | exclude each other", "{\"value_base64\":\"!\"} | not Base64", "{\"value\":\"\\ud83d\"} | surrogate",
+        "{\"value\":\"a\",\"value_base64\":\"YQ==\"} | mutually exclusive", "{\"value_base64\":\"!\"} | not Base64", "{\"value\":\"\\ud83d\"} | surrogate",
         "{\"value\":\"v\",\"partition\":-1} | 'partition' must", "{\"value\":\"v\",\"timestamp\":1.5} | 'timestamp' must", "{\"value\":\"v\",\"headers\":{}} | must be a list",
-        "{\"value\":\"v\"} {} | follows", "{ | jq -c", "[] | JSON object"})
+        "{\"value\":\"v\"} {} | after the record", "{ | jq -c", "[] | JSON object"})
     void aMalformedRecordIsRejectedByName(String line, String complaint) {
         assertThatThrownBy(() -> read(bytes("{\"value\":null}\n" + line), "--input", "json")).hasMessageContainingAll("line 2", complaint);
     }
@@ -217,7 +217,7 @@ class ProduceInputTest {
 
             @Override
             public void idle() {
-                // Nothing waits here.
+                // Nothing is buffered here.
             }
         });
         return drafts;

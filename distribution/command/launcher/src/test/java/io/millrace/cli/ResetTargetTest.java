@@ -39,8 +39,8 @@ class ResetTargetTest {
 
     @Test
     void aCorrectedPositionIsReported() throws IOException {
-        assertThat(ResetTarget.check(new Position.Offset(5), Map.of(SHORT, 3L, LONG, 5L), ENDS, NOW)).containsExactly("orders-0 has no offset 5; its end, 3, is used");
-        assertThat(ResetTarget.check(new Position.Offset(1), Map.of(SHORT, 1L, LONG, 4L), ENDS, NOW)).containsExactly("orders-1 has no offset 1; its beginning, 4, is used");
+        assertThat(ResetTarget.check(new Position.Offset(5), Map.of(SHORT, 3L, LONG, 5L), ENDS, NOW)).containsExactly("orders-0 has no offset 5; using its end offset 3");
+        assertThat(ResetTarget.check(new Position.Offset(1), Map.of(SHORT, 1L, LONG, 4L), ENDS, NOW)).containsExactly("orders-1 has no offset 1; using its start offset 4");
         assertThat(ResetTarget.check(new Position.Offset(NOW.toEpochMilli() + 1), ENDS, ENDS, NOW)).singleElement().asString().contains("in the future");
         assertThat(ResetTarget.check(new Position.Offset(NOW.toEpochMilli()), ENDS, ENDS, NOW)).isEmpty();
     }

@@ -78,19 +78,19 @@ class SecureTest {
         }
 
         assertThat(secure()).isEqualTo(1);
-        assertThat(output.toString(StandardCharsets.UTF_8)).contains("says already how clients connect", "--renew", "millrace user add");
+        assertThat(output.toString(StandardCharsets.UTF_8)).contains("already configures client connections", "--renew", "millrace user add");
         Certificate authority = certificates("ca.crt").getFirst();
         assertThat(secure("--renew")).isZero();
         assertThat(certificates("ca.crt").getFirst()).isEqualTo(authority);
         X509Certificate renewed = (X509Certificate) certificates("node.crt").getFirst();
         assertThat(renewed).isNotEqualTo(node);
-        assertThat(renewed.getSubjectAlternativeNames().toString()).as("the names from before").contains("kafka.example.org");
+        assertThat(renewed.getSubjectAlternativeNames().toString()).as("names of the previous certificate").contains("kafka.example.org");
         certificates("node.crt").getFirst().verify(authority.getPublicKey());
     }
 
     @Test
     void whatTheNodeReadsBelongsToWhomItsDataBelongsTo() throws Exception {
-        assumeTrue("root".equals(System.getProperty("user.name")), "only root gives files away");
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root can change a file's owner");
         UserPrincipal service = folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
         Path data = Files.createDirectory(folder.resolve("data"));
         Files.setOwner(data, service);
@@ -98,7 +98,7 @@ class SecureTest {
         assertThat(secure("--renew")).isZero();
         assertThat(Files.getOwner(data.resolve("first-users.properties"))).isEqualTo(service);
         assertThat(Files.getOwner(folder.resolve("etc/tls/node.key"))).isEqualTo(service);
-        assertThat(Files.getOwner(folder.resolve("etc/tls/ca.key"))).as("by which others would make certificates").isNotEqualTo(service);
+        assertThat(Files.getOwner(folder.resolve("etc/tls/ca.key"))).as("owner of the CA key").isNotEqualTo(service);
     }
 
     @Test
@@ -109,7 +109,7 @@ class SecureTest {
         assertThat(secure("--node", "a.example.org")).isZero();
         assertThat(TextFile.read(folder.resolve("etc/millrace.properties")).properties()).containsAllEntriesOf(Map.of("listen", "0.0.0.0:9092", "advertised.listen",
                 "a.example.org:9092", "cluster.listen", "0.0.0.0:9094"));
-        assertThat(secure("--out", out.toString())).as("it has no name").isEqualTo(2);
+        assertThat(secure("--out", out.toString())).as("--node is missing").isEqualTo(2);
 
         assertThat(secure("--node", "b.example.org", "--out", out.toString())).isZero();
         assertThat(output.toString(StandardCharsets.UTF_8)).contains("millrace start --background --etc node-b --join a.example.org:9092");
@@ -125,7 +125,7 @@ class SecureTest {
         Files.writeString(out.resolve("millrace.properties"), "num.partitions=7\n", StandardOpenOption.APPEND);
         assertThat(secure("--node", "b.example.org", "--out", out.toString())).isZero();
         assertThat(certificates(out.resolve("tls/node.crt").toString()).getFirst()).as("renewed").isNotEqualTo(node);
-        assertThat(Files.readString(out.resolve("millrace.properties"))).as("settings of the user").contains("num.partitions=7");
+        assertThat(Files.readString(out.resolve("millrace.properties"))).as("the user's own settings").contains("num.partitions=7");
     }
 
     @Test

@@ -26,7 +26,7 @@ class ConfigurationTest {
     @Test
     void theNearestKnownKeyIsNamed() {
         assertThatThrownBy(() -> configuration.apply("x.properties", Map.of("lisen", "1")))
-                .hasMessage("x.properties: unknown configuration key lisen; the nearest known one is listen");
+                .hasMessage("x.properties: unknown setting lisen; the closest known setting is listen");
     }
 
     @ParameterizedTest
@@ -55,10 +55,10 @@ class ConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"long, segment.bytes, 64MB, '64MB is not a whole number; write 67108864, or 64000000 if its unit is 1000 (what)'",
-        "int, segment.bytes, 3G, '3G is not a whole number from -2147483648 to 2147483647; write 3221225472, or 3000000000 if its unit is 1000 (what)'",
-        "boolean, enable, yes, 'yes is not true or false; write true (what)'", "int, retention.hours, 90m, '90m is not a whole number from -2147483648 to 2147483647 (what)'",
-        "long, retention.ms, 5M, '5M is not a whole number (what)'", "int, num.partitions, 7d, '7d is not a whole number from -2147483648 to 2147483647 (what)'"})
+    @CsvSource({"long, segment.bytes, 64MB, '64MB is not an integer; use 67108864, or 64000000 for decimal units (what)'",
+        "int, segment.bytes, 3G, '3G is not an integer from -2147483648 to 2147483647; use 3221225472, or 3000000000 for decimal units (what)'",
+        "boolean, enable, yes, 'yes is not true or false; use true (what)'", "int, retention.hours, 90m, '90m is not an integer from -2147483648 to 2147483647 (what)'",
+        "long, retention.ms, 5M, '5M is not an integer (what)'", "int, num.partitions, 7d, '7d is not an integer from -2147483648 to 2147483647 (what)'"})
     void aValueWithTwoMeaningsIsRefusedWithWhatToWrite(String type, String name, String typed, String message) {
         Configuration one = new Configuration(Map.of(name, ConfigKey.parse(name, type + " | | what")));
         assertThatThrownBy(() -> one.apply("x", Map.of(name, typed))).hasMessage("x: " + name + "=" + message);
@@ -84,12 +84,12 @@ class ConfigurationTest {
         assertThat(kafkas.given()).containsExactly("node.id");
         assertThat(kafkas.warnings()).singleElement().asString().contains("controller.quorum.voters, process.roles");
         assertThatThrownBy(() -> kafkas.apply("server.properties", Map.of("ssl.keystore.location", "x")))
-                .hasMessage("server.properties: ssl.keystore.location has no effect here: there is no TLS");
+                .hasMessage("server.properties: ssl.keystore.location is not supported: there is no TLS");
         assertThatThrownBy(() -> kafkas.apply("server.properties", Map.of("ssl.keystore.location", "x", "ssl.protocol", "y", "node.id", "a", "nodeid", "1")))
                 .as("all at once").extracting(failure -> failure.getMessage().lines().toList()).asInstanceOf(InstanceOfAssertFactories.LIST)
                 .satisfiesExactly(line -> assertThat(line).asString().contains("node.id=a"), line -> assertThat(line).asString().contains("nodeid"),
                         line -> assertThat(line).asString().contains("ssl.keystore.location"), line -> assertThat(line).asString().contains("ssl.protocol"));
-        assertThatThrownBy(() -> kafkas.apply("server.properties", Map.of("controller", "x"))).hasMessageContaining("unknown configuration key controller");
+        assertThatThrownBy(() -> kafkas.apply("server.properties", Map.of("controller", "x"))).hasMessageContaining("unknown setting controller");
     }
 
     @Test
@@ -101,6 +101,6 @@ class ConfigurationTest {
         families.apply("file", Map.of("producer.linger.ms", "7", "producer.id.expiration.ms", "2", "producer.purgatory.size", "1"));
         assertThat(families.values()).containsOnly(Map.entry("producer.linger.ms", "7"), Map.entry("producer.id.expiration.ms", "2"));
         assertThat(families.given()).containsExactly("producer.id.expiration.ms", "producer.linger.ms");
-        assertThatThrownBy(() -> families.apply("file", Map.of("producers.linger.ms", "7"))).hasMessageContaining("unknown configuration key");
+        assertThatThrownBy(() -> families.apply("file", Map.of("producers.linger.ms", "7"))).hasMessageContaining("unknown setting");
     }
 }

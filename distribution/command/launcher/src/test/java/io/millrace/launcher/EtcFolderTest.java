@@ -22,14 +22,14 @@ class EtcFolderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "milrace.properties, is millrace.properties meant?", "millrace.properties.txt, is millrace.properties meant?", "Millrace.Propertys, is millrace.properties meant?",
-        "millrace.yml, is millrace.properties meant?", "server.properties, settings are in millrace.properties", "shop.json, 'connectors are in the folder connectors, and jobs in jobs'",
-        "log-back.xml, is logback.xml meant?", "conectors/shop.json, is connectors meant?", "job/count.json, is jobs meant?",
-        "jobs/count.json.txt, the names of job files end in .json", "jobs/count.yaml, the names of job files end in .json"})
+        "milrace.properties, did you mean millrace.properties?", "millrace.properties.txt, did you mean millrace.properties?", "Millrace.Propertys, did you mean millrace.properties?",
+        "millrace.yml, did you mean millrace.properties?", "server.properties, settings belong in millrace.properties", "shop.json, connector files belong in connectors/ and job files in jobs/",
+        "log-back.xml, did you mean logback.xml?", "conectors/shop.json, did you mean connectors?", "job/count.json, did you mean jobs?",
+        "jobs/count.json.txt, job file names must end in .json", "jobs/count.yaml, job file names must end in .json"})
     void aFileThatWasMeantToBeReadIsNamedWithItsMend(String name, String mend) throws IOException {
         write(name, "");
         String told = name.startsWith("jobs/") ? name : name.replaceFirst("/.*", "");
-        assertThat(new EtcFolder(folder).unread()).containsExactly(folder.resolve(told) + " is not read; " + mend);
+        assertThat(new EtcFolder(folder).unread()).containsExactly(folder.resolve(told) + " is ignored; " + mend);
     }
 
     @ParameterizedTest
@@ -53,13 +53,13 @@ class EtcFolderTest {
     @Test
     void theFolderAboveTheOneThatIsMeantIsToldFromIt() throws IOException {
         write("etc/millrace.properties", "");
-        assertThat(new EtcFolder(folder).unread()).singleElement().asString().contains("give --etc " + folder.resolve("etc"));
+        assertThat(new EtcFolder(folder).unread()).singleElement().asString().contains("pass --etc " + folder.resolve("etc"));
     }
 
     @Test
     void aFileIsNoFolder() throws IOException {
         Path file = write("millrace.properties", "");
-        assertThatThrownBy(() -> new EtcFolder(file).check()).hasMessage(file + " is a file; give --etc the folder of millrace.properties, such as " + folder);
+        assertThatThrownBy(() -> new EtcFolder(file).check()).hasMessage(file + " is a file; --etc takes the directory that contains millrace.properties, such as " + folder);
     }
 
     private Path write(String name, String content) throws IOException {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class PlatformTest {
 
-    private static final String MISSING = "lonely needs package com.example.absent from version 1.2.0 to below 2.0.0, which no bundle exports";
+    private static final String MISSING = "lonely requires package com.example.absent from version 1.2.0 to below 2.0.0, which no bundle exports";
 
     @TempDir
     private Path folder;
@@ -151,13 +151,13 @@ class PlatformTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void aFileThatBeginsWithAByteOrderMarkIsRead(String encoding) throws Exception {
-        assertThat(complaintAbout("\uFEFFnum.partitions=many\r\n".getBytes(encoding))).contains(": num.partitions=many is not a whole number");
+        assertThat(complaintAbout("\uFEFFnum.partitions=many\r\n".getBytes(encoding))).contains(": num.partitions=many is not an integer");
     }
 
     @Test
     void aFileOfKafkasInLatin1IsRead() throws Exception {
         assertThat(complaintAbout("# Gr\u00f6\u00dfe\nnum.partitions=f\u00fcnf\n".getBytes(StandardCharsets.ISO_8859_1)))
-                .contains(": num.partitions=f\u00fcnf is not a whole number");
+                .contains(": num.partitions=f\u00fcnf is not an integer");
     }
 
     @Test
@@ -181,7 +181,7 @@ class PlatformTest {
     @Test
     void aWrongValueIsNamedWithWhatIsExpected() {
         assertThatThrownBy(() -> Platform.start(options(distribution().withBroker()).set("num.partitions", "many")))
-                .hasMessageContaining("num.partitions=many").hasMessageContaining("whole number");
+                .hasMessageContaining("num.partitions=many").hasMessageContaining("integer");
     }
 
     @Test

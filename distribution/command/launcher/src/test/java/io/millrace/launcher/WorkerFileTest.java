@@ -70,7 +70,7 @@ class WorkerFileTest {
     void aProtectionThatCannotBeHonouredFailsTheStart() throws Exception {
         for (String line : List.of("authentication.method=BASIC", "rest.servlet.initializor.classes=a.B", "listeners.http.ssl.client.auth=required")) {
             WorkerFile file = read(DISTRIBUTED + line);
-            assertThatThrownBy(() -> file.apply(new Configuration(Map.of()))).hasMessageContaining(line.substring(0, line.indexOf('=')) + " cannot be honoured");
+            assertThatThrownBy(() -> file.apply(new Configuration(Map.of()))).hasMessageContaining(line.substring(0, line.indexOf('=')) + " is not supported");
         }
         Configuration configuration = new Configuration(Map.of());
         read(DISTRIBUTED + "authentication.method=NONE").apply(configuration);
@@ -118,6 +118,6 @@ class WorkerFileTest {
     void aFileOfSomethingElseIsRefusedWithWhatItLacks() {
         assertThatThrownBy(() -> read("bootstrap.servers=a:1\noffset.storage.file.filename=/tmp/o\n")).isInstanceOf(StartFailure.class)
                 .hasMessageContaining("group.id, config.storage.topic, offset.storage.topic, status.storage.topic").hasMessageContaining("etc/connectors");
-        assertThatThrownBy(() -> WorkerFile.read(folder.resolve("absent"), kafkaOnly(null))).isInstanceOf(StartFailure.class).hasMessageContaining("absent is no file");
+        assertThatThrownBy(() -> WorkerFile.read(folder.resolve("absent"), kafkaOnly(null))).isInstanceOf(StartFailure.class).hasMessageContaining("absent is not a file");
     }
 }

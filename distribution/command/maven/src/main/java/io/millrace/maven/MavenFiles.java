@@ -92,9 +92,9 @@ public final class MavenFiles implements BiFunction<String, Consumer<String>, Li
                 throw failure;
             }
             if (main == null) {
-                throw new IllegalArgumentException("mvn:" + coordinates + " is in none of the repositories "
+                throw new IllegalArgumentException("mvn:" + coordinates + " was not found in the repositories "
                         + repositories.stream().map(repository -> repository.getId() + " (" + repository.getUrl() + ")").toList()
-                        + " as " + String.join(", ", extensions) + "; correct it, or add its repository to " + settings);
+                        + " as " + String.join(", ", extensions) + "; correct the coordinates, or add its repository to " + settings);
             }
             return main.getExtension().equals("jar") ? withDependencies(main) : List.of(main.getFile().toPath());
         }

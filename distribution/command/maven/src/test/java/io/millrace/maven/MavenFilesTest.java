@@ -153,7 +153,7 @@ class MavenFilesTest {
     @Test
     void whatIsNowhereIsNamedWithTheRepositoriesAsked() {
         assertThatThrownBy(() -> new MavenFiles().apply("org.example:nothing:1.0", progress::add))
-                .hasMessageContaining("mvn:org.example:nothing:1.0 is in none of the repositories").hasMessageContaining("house")
+                .hasMessageContaining("mvn:org.example:nothing:1.0 was not found in the repositories").hasMessageContaining("house")
                 .hasMessageContaining("settings.xml");
         assertThatThrownBy(() -> new MavenFiles().apply("org.example", progress::add)).hasMessageContaining("is not mvn:GROUP:ARTIFACT:VERSION");
     }

@@ -117,7 +117,7 @@ public final class EmbeddedPostgres implements AutoCloseable {
         Path file = folder.resolve("lock");
         Optional<ProcessLock> lock = ProcessLock.take(file);
         if (lock.isEmpty()) {
-            throw new IOException("PostgreSQL folder " + folder + " is in use by process " + ProcessLock.owner(file) + "; stop it or give another folder");
+            throw new IOException("PostgreSQL directory " + folder + " is in use by process " + ProcessLock.owner(file) + "; stop it or specify another directory");
         }
         lock.get().sign();
         return lock.get();

@@ -42,8 +42,8 @@ final class Postmaster {
             if (!process.isAlive()) {
                 return false;
             }
-            throw new IOException("process " + process.pid() + " may be a PostgreSQL server of " + data + " and may be another one; stop it, or delete " + file
-                    + " if it has nothing to do with that folder");
+            throw new IOException("process " + process.pid() + " may or may not be the PostgreSQL server of " + data + "; stop it, or delete " + file
+                    + " if the process is unrelated to that directory");
         }
     }
 }

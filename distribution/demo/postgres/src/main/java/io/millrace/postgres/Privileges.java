@@ -40,7 +40,7 @@ enum Privileges {
             }
         }
         throw new IOException("PostgreSQL refuses to run as root, and neither unshare nor setpriv works here;"
-                + " run as another user, install util-linux, or use a server of your own");
+                + " run as another user, install util-linux, or use your own server");
     }
 
     private boolean works() throws InterruptedException {
@@ -61,7 +61,7 @@ enum Privileges {
         for (Path parent = folder.getParent(); parent != null; parent = parent.getParent()) {
             if (!Files.getPosixFilePermissions(parent).contains(PosixFilePermission.OTHERS_EXECUTE)) {
                 throw new IOException("PostgreSQL refuses to run as root, and as user " + NOBODY_ID + " it cannot enter " + parent
-                        + "; choose a folder elsewhere, or run as another user");
+                        + "; choose another directory, or run as another user");
             }
         }
         try (Stream<Path> paths = Files.walk(folder)) {

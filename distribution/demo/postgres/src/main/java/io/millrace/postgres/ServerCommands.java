@@ -71,7 +71,7 @@ final class ServerCommands {
                 process.destroyForcibly();
             }
             if (!ended || process.exitValue() != 0) {
-                throw new IOException("PostgreSQL: " + Path.of(command[0]).getFileName() + (ended ? " failed: " : " did not end within " + seconds + " s: ")
+                throw new IOException("PostgreSQL: " + Path.of(command[0]).getFileName() + (ended ? " failed: " : " did not finish within " + seconds + " s: ")
                         + tail(output) + (Files.isReadable(log) ? "; its log " + log + " ends with: " + tail(log) : ""));
             }
         } finally {

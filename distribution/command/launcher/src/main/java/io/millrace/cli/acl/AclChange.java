@@ -32,7 +32,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The ACLs that {@code acl grant} and {@code acl revoke} name. Options mean what they do in {@code kafka-acls}. Methods throw {@link IllegalArgumentException} for wrong usage. */
+/**
+ * The ACLs specified for {@code acl grant} and {@code acl revoke}. The options have the same meaning as in
+ * {@code kafka-acls}. Methods throw {@link IllegalArgumentException} for invalid usage.
+ */
 public final class AclChange {
 
     private static final Map<ResourceType, List<AclOperation>> OPERATIONS = Map.of(
@@ -46,14 +49,14 @@ public final class AclChange {
             ResourceType.TOPIC, List.of(WRITE, DESCRIBE, CREATE), ResourceType.TRANSACTIONAL_ID, List.of(WRITE, DESCRIBE));
     private static final Map<ResourceType, List<AclOperation>> CONSUMER = Map.of(ResourceType.TOPIC, List.of(READ, DESCRIBE), ResourceType.GROUP, List.of(READ));
 
-    @Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user's name, or TYPE:NAME such as Connector:orders.")
+    @Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user name, or TYPE:NAME such as Connector:orders.")
     private List<String> principals = List.of();
 
     @Mixin
     private AclResources resources;
 
     @Option(names = "--operation", paramLabel = "OPERATION", description = "read, write, create, delete, alter, describe, describe-configs, alter-configs, all and "
-            + "Kafka's others, separated by commas. Repeatable.")
+            + "Kafka's other operations, comma-separated. Repeatable.")
     private List<String> operations = List.of();
 
     @Option(names = "--producer", description = "The operations of a producer: write, describe and create on topics, write and describe on transactional ids.")
@@ -65,36 +68,36 @@ public final class AclChange {
     @Option(names = "--idempotent", description = "With --producer: idempotent-write on the cluster, which only Kafka before 2.8 needs.")
     private boolean idempotent;
 
-    @Option(names = {"--allow-principal", "--principal"}, paramLabel = "PRINCIPAL", description = "The same as the parameter. Repeatable.")
+    @Option(names = {"--allow-principal", "--principal"}, paramLabel = "PRINCIPAL", description = "Alternative to the positional parameter. Repeatable.")
     private List<String> allowed = List.of();
 
-    @Option(names = "--deny-principal", paramLabel = "PRINCIPAL", description = "A principal to whom it is denied, whatever other ACLs allow. Repeatable.")
+    @Option(names = "--deny-principal", paramLabel = "PRINCIPAL", description = "A principal to deny. DENY takes precedence over ALLOW. Repeatable.")
     private List<String> denied = List.of();
 
-    @Option(names = "--allow-host", paramLabel = "IP", description = "Allowed only from this address (default: any). Repeatable.")
+    @Option(names = "--allow-host", paramLabel = "IP", description = "Allow only from this address (default: any). Repeatable.")
     private List<String> allowedHosts = List.of();
 
-    @Option(names = "--deny-host", paramLabel = "IP", description = "Denied only from this address (default: any). Repeatable.")
+    @Option(names = "--deny-host", paramLabel = "IP", description = "Deny only from this address (default: any). Repeatable.")
     private List<String> deniedHosts = List.of();
 
-    /** The ACLs to create. */
+    /** Returns the ACLs to create. */
     public Set<AclBinding> toGrant() {
         if (allowedPrincipals().isEmpty() && denied.isEmpty()) {
-            throw new IllegalArgumentException("the principal is missing; give a user's name, --allow-principal or --deny-principal");
+            throw new IllegalArgumentException("the principal is missing; specify a user name, --allow-principal or --deny-principal");
         }
         List<ResourcePattern> named = resources.toGrant();
         if (!namesOperations()) {
-            throw new IllegalArgumentException("the operation is missing; give --operation, --producer or --consumer");
+            throw new IllegalArgumentException("the operation is missing; specify --operation, --producer or --consumer");
         }
         if (consumer && named.stream().noneMatch(resource -> resource.resourceType() == ResourceType.GROUP)) {
-            throw new IllegalArgumentException("--consumer needs a --group; '*' stands for all");
+            throw new IllegalArgumentException("--consumer requires --group; use '*' for all groups");
         }
         Map<ResourcePattern, Set<AclOperation>> wanted = operationsOn(named);
         wanted.forEach((resource, all) -> all.forEach(operation -> {
             List<AclOperation> possible = OPERATIONS.get(resource.resourceType());
             if (!possible.contains(operation)) {
                 throw new IllegalArgumentException("--" + AclNames.spelled(resource.resourceType()) + " has no operation " + AclNames.spelled(operation)
-                        + "; it has " + AclNames.spelled(possible));
+                        + "; valid operations are " + AclNames.spelled(possible));
             }
         }));
         Set<AclBinding> bindings = new LinkedHashSet<>();
@@ -104,19 +107,19 @@ public final class AclChange {
     }
 
     /**
-     * Those of the existing ACLs that are to be deleted. A principal is required; without an operation, a resource or a host, any one matches.
+     * Returns the existing ACLs to delete. A principal is required. An omitted operation, resource or host matches any.
      *
-     * @param all whether the user has confirmed that no resource is named
+     * @param all whether the user confirmed with {@code --all} that every resource is meant
      */
     public List<AclBinding> toRevoke(Collection<AclBinding> existing, boolean all) {
         List<String> allowedNames = allowedPrincipals();
         List<String> deniedNames = deniedPrincipals();
         List<ResourcePattern> named = resources.toRevoke();
         if (allowedNames.isEmpty() && deniedNames.isEmpty()) {
-            throw new IllegalArgumentException("the principal is missing; give a user's name, --allow-principal or --deny-principal");
+            throw new IllegalArgumentException("the principal is missing; specify a user name, --allow-principal or --deny-principal");
         }
         if (all ? !named.isEmpty() || namesOperations() : named.isEmpty()) {
-            throw new IllegalArgumentException("name either a resource such as --topic, or --all for every ACL of the principal");
+            throw new IllegalArgumentException("specify either a resource such as --topic, or --all for every ACL of the principal");
         }
         Map<ResourcePattern, Set<AclOperation>> wanted = namesOperations() ? operationsOn(named) : Map.of();
         requirePrincipalsForHosts();
@@ -143,16 +146,16 @@ public final class AclChange {
 
     private Map<ResourcePattern, Set<AclOperation>> operationsOn(List<ResourcePattern> named) {
         if (named.isEmpty()) {
-            throw new IllegalArgumentException("the resource is missing; give --topic, --group, --transactional-id or --cluster");
+            throw new IllegalArgumentException("the resource is missing; specify --topic, --group, --transactional-id or --cluster");
         }
         if ((producer || consumer) && !operations.isEmpty()) {
-            throw new IllegalArgumentException("--operation excludes --producer and --consumer");
+            throw new IllegalArgumentException("--operation cannot be combined with --producer or --consumer");
         }
         if ((producer || consumer) && named.stream().noneMatch(resource -> resource.resourceType() == ResourceType.TOPIC)) {
-            throw new IllegalArgumentException("--producer and --consumer need a --topic");
+            throw new IllegalArgumentException("--producer and --consumer require --topic");
         }
         if (idempotent && !producer) {
-            throw new IllegalArgumentException("--idempotent needs --producer");
+            throw new IllegalArgumentException("--idempotent requires --producer");
         }
         Map<ResourcePattern, Set<AclOperation>> wanted = new LinkedHashMap<>();
         for (ResourcePattern resource : named) {
@@ -174,7 +177,7 @@ public final class AclChange {
 
     private void requirePrincipalsForHosts() {
         if (!allowedHosts.isEmpty() && allowedPrincipals().isEmpty() || !deniedHosts.isEmpty() && denied.isEmpty()) {
-            throw new IllegalArgumentException("--allow-host needs an allowed principal, and --deny-host needs --deny-principal");
+            throw new IllegalArgumentException("--allow-host requires an allowed principal, and --deny-host requires --deny-principal");
         }
     }
 

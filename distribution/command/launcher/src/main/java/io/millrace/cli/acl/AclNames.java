@@ -12,20 +12,20 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Parses the parts of an ACL. Every method throws {@link IllegalArgumentException} for input that no request could ever match. */
+/** Parses the parts of an ACL. Throws {@link IllegalArgumentException} for input that no request could match. */
 public final class AclNames {
 
     private static final Pattern TOPIC = Pattern.compile("[A-Za-z0-9._-]{1,249}");
 
     private AclNames() {}
 
-    /** Splits comma-separated lists of topics. Each is a name, a prefix with a star after it, or a star. */
+    /** Splits comma-separated lists of topics. Each is a name, a prefix followed by {@code *}, or {@code *}. */
     public static List<String> topics(Collection<String> lists) {
         List<String> topics = split(lists);
         for (String topic : topics) {
             String name = topic.endsWith("*") ? topic.substring(0, topic.length() - 1) : topic;
             if (!topic.equals("*") && !TOPIC.matcher(name).matches()) {
-                throw new IllegalArgumentException("'" + topic + "' is not a topic name, which has letters, digits, '.', '_' and '-'; a * may only end it, as in 'orders*'");
+                throw new IllegalArgumentException("'" + topic + "' is not a topic name; use letters, digits, '.', '_' and '-', and * only at the end, as in 'orders*'");
             }
         }
         return topics;
@@ -35,10 +35,10 @@ public final class AclNames {
         return lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).map(String::strip).distinct().toList();
     }
 
-    /** @param pattern null to take a final star for a prefix */
+    /** @param pattern null to treat a trailing {@code *} as a prefix pattern */
     public static ResourcePattern resource(ResourceType type, String name, PatternType pattern) {
         if (name.isBlank()) {
-            throw new IllegalArgumentException("the name of a " + spelled(type).replace('-', ' ') + " cannot be empty; * stands for all");
+            throw new IllegalArgumentException("the name of a " + spelled(type).replace('-', ' ') + " cannot be empty; use * for all");
         }
         if (pattern != null) {
             return new ResourcePattern(type, name, pattern);
@@ -51,16 +51,19 @@ public final class AclNames {
     public static String principal(String text) {
         String principal = text.contains(":") ? text.strip() : "User:" + text.strip();
         if (principal.startsWith(":") || principal.endsWith(":")) {
-            throw new IllegalArgumentException("'" + text + "' is not a principal; write a user's name, or TYPE:NAME such as User:ann");
+            throw new IllegalArgumentException("'" + text + "' is not a principal; use a user name, or TYPE:NAME such as User:ann");
         }
         String type = principal.substring(0, principal.indexOf(':'));
         if (type.equalsIgnoreCase("User") && !type.equals("User")) {
-            throw new IllegalArgumentException("principal types are case-sensitive; write User" + principal.substring(type.length()));
+            throw new IllegalArgumentException("principal types are case-sensitive; use User" + principal.substring(type.length()));
         }
         return principal;
     }
 
-    /** Brokers compare the text of a client's IP address, so a host name would never match. A range in CIDR notation is left to the broker. */
+    /**
+     * Normalizes an IP address. Brokers compare the text of a client's address, so a host name would never match. A
+     * CIDR range is left for the broker to validate.
+     */
     static String host(String text) {
         if (text.equals("*") || text.contains("/")) {
             return text;
@@ -72,11 +75,11 @@ public final class AclNames {
         }
     }
 
-    /** In any case, with or without separators: DescribeConfigs, describe-configs, DESCRIBE_CONFIGS. */
+    /** Ignores case and separators: DescribeConfigs, describe-configs and DESCRIBE_CONFIGS are the same. */
     static AclOperation operation(String text) {
         List<AclOperation> known = Stream.of(AclOperation.values()).filter(each -> each != AclOperation.UNKNOWN && each != AclOperation.ANY).toList();
         return known.stream().filter(each -> each.name().replace("_", "").equalsIgnoreCase(text.replaceAll("[-_]", ""))).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not an operation; there are " + spelled(known)));
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not an operation; valid operations are " + spelled(known)));
     }
 
     static String spelled(Enum<?> constant) {

@@ -10,12 +10,12 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Option;
 
-/** The options that name resources, spelled as in {@code kafka-acls}. Methods throw {@link IllegalArgumentException} for wrong usage. */
+/** The resource options of {@code kafka-acls}. Methods throw {@link IllegalArgumentException} for invalid usage. */
 public final class AclResources {
 
     static final ResourcePattern CLUSTER = new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL);
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "A topic, or several separated by commas. NAME* is a prefix and * is all, here and below. Repeatable.")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "A topic, or a comma-separated list. For all resource types, NAME* is a prefix and * matches all. Repeatable.")
     private List<String> topics = List.of();
 
     @Option(names = "--group", paramLabel = "GROUP", description = "A consumer group. Repeatable.")
@@ -34,15 +34,15 @@ public final class AclResources {
     private List<String> users = List.of();
 
     @Option(names = "--resource-pattern-type", paramLabel = "TYPE",
-            description = "literal or prefixed, instead of a final *. For list also any, or match: all ACLs that apply to the name (the default there).")
+            description = "literal or prefixed, instead of a trailing *. list also accepts any and match (its default: all ACLs that apply to the name).")
     private String patternType;
 
-    /** For ACLs that are to be created. */
+    /** Returns the resource patterns for new ACLs. */
     List<ResourcePattern> toGrant() {
         return patterns(AclNames.topics(topics));
     }
 
-    /** For existing ACLs, among which may be some that can never match. */
+    /** Returns the resource patterns for existing ACLs, whose topic names may be invalid. */
     List<ResourcePattern> toRevoke() {
         return patterns(AclNames.split(topics));
     }
@@ -55,7 +55,7 @@ public final class AclResources {
         return patterns(topicNames, type);
     }
 
-    /** For listing; one that matches everything if no resource is named. */
+    /** Returns the filters for listing. Without a resource option, the single filter matches everything. */
     public List<ResourcePatternFilter> filters() {
         PatternType given = patternType();
         List<ResourcePattern> named = patterns(AclNames.split(topics), given == null ? null : PatternType.LITERAL);
@@ -82,7 +82,7 @@ public final class AclResources {
     private PatternType patternType() {
         PatternType type = patternType == null ? null : PatternType.fromString(patternType.toUpperCase(Locale.ROOT));
         if (type == PatternType.UNKNOWN) {
-            throw new IllegalArgumentException("'" + patternType + "' is not a pattern type; there are literal, prefixed, any and match");
+            throw new IllegalArgumentException("'" + patternType + "' is not a pattern type; use literal, prefixed, any or match");
         }
         return type;
     }

@@ -13,7 +13,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** ACLs as rows and as one line, always in the same order. */
+/** Formats ACLs as table rows or as a one-line summary, in a stable order. */
 public final class AclText {
 
     private static final Comparator<AclBinding> ORDER = Comparator.comparing((AclBinding acl) -> acl.entry().principal())
@@ -22,7 +22,7 @@ public final class AclText {
 
     private AclText() {}
 
-    /** One for each ACL, with the names of Kafka's admin API as values. */
+    /** Returns one row per ACL, with the constant names of Kafka's admin API as values. */
     public static List<Map<String, Object>> rows(Collection<AclBinding> acls) {
         return acls.stream().sorted(ORDER).map(AclText::row).toList();
     }
@@ -39,7 +39,7 @@ public final class AclText {
         return row;
     }
 
-    /** Such as {@code topic orders: write, create; group *: read}. */
+    /** Returns a summary such as {@code topic orders: write, create; group *: read}. */
     public static String summary(Collection<AclBinding> acls) {
         Map<String, List<String>> operations = new LinkedHashMap<>();
         acls.stream().sorted(ORDER).forEach(acl -> operations.computeIfAbsent(subject(acl), _ -> new ArrayList<>()).add(AclNames.spelled(acl.entry().operation())));

@@ -1,2 +1,2 @@
-/** ACLs as the command line names and shows them. */
+/** Parses and formats ACLs for the command line. */
 package io.millrace.cli.acl;

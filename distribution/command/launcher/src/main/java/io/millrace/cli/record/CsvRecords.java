@@ -22,15 +22,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads CSV with a header (RFC 4180). Each row becomes a JSON object of strings: no type is guessed, so {@code 007} and {@code 1,50} stay as they are.
- * Rows are numbered as in a spreadsheet. One thread.
+ * Reads CSV with a header (RFC 4180). Each row becomes a JSON object of strings. Types are not inferred, so
+ * {@code 007} and {@code 1,50} are preserved. Rows are numbered as in a spreadsheet. Not thread-safe.
  */
 public final class CsvRecords {
 
     private static final JsonFactory JSON = new JsonFactory();
-    private static final String HEADER_ADVICE = "; if there are lines above the header, pass over them with --skip-lines N";
+    private static final String HEADER_ADVICE = "; if there are lines above the header, skip them with --skip-lines N";
 
-    /** How many rows may turn out to have been a preamble. */
+    /** The number of leading rows that may turn out to be a preamble. */
     private static final int FIRST_ROWS = 10;
 
     private final Deque<Draft> ahead = new ArrayDeque<>();
@@ -48,7 +48,7 @@ public final class CsvRecords {
      * Reads the header.
      *
      * @param input     UTF-8, or Windows-1252 with a warning
-     * @param delimiter null to recognize it in the header
+     * @param delimiter null to detect it from the header
      * @param keyColumn null for records without keys
      * @throws IllegalArgumentException if the header cannot be used
      */
@@ -65,7 +65,7 @@ public final class CsvRecords {
         names = names();
         keyIndex = keyColumn == null ? -1 : names.indexOf(keyColumn);
         if (keyColumn != null && keyIndex < 0) {
-            throw new IllegalArgumentException("there is no column '" + keyColumn + "'; the header has " + Printable.of(String.join(", ", names)) + HEADER_ADVICE);
+            throw new IllegalArgumentException("column '" + keyColumn + "' does not exist; the header has " + Printable.of(String.join(", ", names)) + HEADER_ADVICE);
         }
     }
 
@@ -87,13 +87,13 @@ public final class CsvRecords {
     }
 
     /**
-     * Blocks.
+     * Reads the next row. Blocks.
      *
      * @return null at the end
-     * @throws IllegalArgumentException that names a malformed row
+     * @throws IllegalArgumentException with the number of the malformed row
      */
     public Draft next() throws IOException {
-        // A header of one column is often a title. Then the error should come before any record does.
+        // A one-column header is often a title line. Read ahead, so that the error comes before any record is written.
         boolean looksAhead = start.isDelimiterAssumed() && records == 0;
         for (Draft draft = looksAhead ? read() : null; draft != null; draft = records < FIRST_ROWS ? read() : null) {
             ahead.add(draft);
@@ -129,7 +129,7 @@ public final class CsvRecords {
     private void check(List<String> cells) {
         String advice = records < FIRST_ROWS ? HEADER_ADVICE : "";
         if (cells.size() < names.size() || cells.stream().skip(names.size()).anyMatch(cell -> !cell.isBlank())) {
-            throw new IllegalArgumentException("row " + row + " has " + cells.size() + (cells.size() == 1 ? " field" : " fields") + ", but the header names " + names.size()
+            throw new IllegalArgumentException("row " + row + " has " + cells.size() + (cells.size() == 1 ? " field" : " fields") + ", but the header has " + names.size()
                     + (cells.size() > names.size() ? "; a field that contains '" + Character.toString(start.delimiter()).replace("\t", "\\t") + "' needs quotes" : "") + advice);
         }
         for (int i = 0; i < names.size(); i++) {
@@ -138,7 +138,7 @@ public final class CsvRecords {
             }
         }
         if (records < FIRST_ROWS && start.isDelimiterAssumed() && cells.getFirst().chars().anyMatch(sign -> sign != ',' && CsvStart.DELIMITERS.indexOf(sign) >= 0)) {
-            throw new IllegalArgumentException("the header has one column, but row " + row + " seems to have several; if one is right, give --delimiter ," + advice);
+            throw new IllegalArgumentException("the header has one column, but row " + row + " seems to have several; if one column is correct, pass --delimiter ," + advice);
         }
     }
 
@@ -159,11 +159,11 @@ public final class CsvRecords {
             }
         } catch (JsonProcessingException broken) {
             throw new IllegalArgumentException("row " + row + " is not valid CSV: " + Printable.of(broken.getOriginalMessage().lines().findFirst().orElse(""))
-                    + "; a quote within a quoted field is written twice", broken);
+                    + "; a quote inside a quoted field must be doubled", broken);
         }
     }
 
-    /** @param raw one character for each byte */
+    /** @param raw the bytes decoded as ISO-8859-1 */
     private String decoded(String raw, boolean isFirst) {
         byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
         String text = Printable.utf8(bytes);
@@ -173,7 +173,7 @@ public final class CsvRecords {
         }
         if (!hasWarnedOfEncoding) {
             hasWarnedOfEncoding = true;
-            warnings.accept("row " + row + " is not UTF-8 and is read as Windows-1252, as Excel saves it in Western locales; name another encoding with --encoding");
+            warnings.accept("row " + row + " is not UTF-8 and is read as Windows-1252, as Excel saves it in Western locales; specify another encoding with --encoding");
         }
         return new String(bytes, Charset.forName("windows-1252"));
     }

@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What the beginning of a CSV file says about the rest.
+ * The CSV dialect, as detected from the start of the input.
  *
- * @param rest               from the header on, with one character for each byte
- * @param isDelimiterAssumed whether nothing named a delimiter, because the header has one column
- * @param isSpaced           whether the header has a space after every delimiter, as people type it
+ * @param rest the input from the header on, decoded as ISO-8859-1
+ * @param isDelimiterAssumed whether no delimiter was given or detected, because the header has one column
+ * @param hasSpaceAfterDelimiter whether the header has a space after every delimiter, as in hand-written files
  */
 record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, boolean isSpaced, int linesBefore) {
 
@@ -30,10 +30,10 @@ record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, boolean
             text.mark(MAX_LINE_BYTES + 2);
             String line = line(text, before >= skippedLines);
             if (line != null && (line.startsWith("PK\3\4") || line.indexOf(0) >= 0)) {
-                throw new IllegalArgumentException("the input is not text; save a spreadsheet as CSV first, or name its encoding with --encoding");
+                throw new IllegalArgumentException("the input is not text; save a spreadsheet as CSV first, or specify its encoding with --encoding");
             }
             if (line != null && line.matches("(?i)\"?sep=.\"?\\s*")) {
-                // Excel's way of naming the delimiter.
+                // Excel's declaration of the delimiter.
                 delimiter = given != null ? given : line.charAt(line.indexOf('=') + 1);
             } else if (line == null || before >= skippedLines && !line.isBlank()) {
                 text.reset();
@@ -56,7 +56,7 @@ record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, boolean
         }
     }
 
-    /** @return with the first character of its line end; null at the end */
+    /** @return the line with the first character of its terminator; null at the end of the input */
     private static String line(BufferedReader text, boolean heedsQuotes) throws IOException {
         StringBuilder line = new StringBuilder();
         boolean isQuoted = false;
@@ -65,7 +65,7 @@ record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, boolean
                 return line.append((char) next).toString();
             }
             if (line.length() == MAX_LINE_BYTES) {
-                throw new IllegalArgumentException("the header is longer than " + (MAX_LINE_BYTES >> 20) + " MB; is the input CSV, and are its quotes closed?");
+                throw new IllegalArgumentException("the header is longer than " + (MAX_LINE_BYTES >> 20) + " MB; check that the input is CSV and that its quotes are closed");
             }
             isQuoted ^= heedsQuotes && next == '"' && (isQuoted || line.isEmpty() || (DELIMITERS + '"').indexOf(line.charAt(line.length() - 1)) >= 0);
             line.append((char) next);
@@ -73,13 +73,13 @@ record CsvStart(Reader rest, char delimiter, boolean isDelimiterAssumed, boolean
         return line.isEmpty() ? null : line.toString();
     }
 
-    /** @return the most frequent one outside quotes; null if there is none */
+    /** @return the most frequent delimiter outside quotes; null if there is none */
     private static Character recognized(String header) {
         String bare = withoutQuoted(header);
         long most = DELIMITERS.chars().mapToLong(sign -> count(bare, sign)).max().orElseThrow();
         List<Character> found = DELIMITERS.chars().filter(sign -> most > 0 && count(bare, sign) == most).mapToObj(sign -> (char) sign).toList();
         if (found.size() > 1) {
-            throw new IllegalArgumentException("the header has as many '" + found.get(0) + "' as '" + found.get(1) + "'; say which one separates fields with --delimiter");
+            throw new IllegalArgumentException("the header has as many '" + found.get(0) + "' as '" + found.get(1) + "'; specify the delimiter with --delimiter");
         }
         return found.isEmpty() ? null : found.getFirst();
     }

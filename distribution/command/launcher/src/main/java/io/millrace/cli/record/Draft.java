@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 
 /**
- * A record that is to be written.
+ * An input record that has not been produced yet.
  *
- * @param what      what it is called in errors, such as {@code line 7}
+ * @param label     identifies the record in error messages, such as {@code line 7}
  * @param key       null for none
  * @param value     null for a tombstone
  * @param partition null to choose it by the key
@@ -19,7 +19,7 @@ public record Draft(String what, byte[] key, byte[] value, Integer partition, Lo
         this(what, key, value, null, null, List.of());
     }
 
-    /** With another key and value, and further headers. */
+    /** Returns a copy with another key and value, and additional headers. */
     public Draft converted(byte[] otherKey, byte[] otherValue, List<Header> added) {
         return new Draft(what, otherKey, otherValue, partition, timestamp, added.isEmpty() ? headers : Stream.concat(headers.stream(), added.stream()).toList());
     }

@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/** What the bytes of a key or value are, as Kafka's serializers write them. */
+/** The type of a key or value, in the binary format of Kafka's serializers. */
 public enum Form {
 
     TEXT(0), SHORT(Short.BYTES), INT(Integer.BYTES), LONG(Long.BYTES), FLOAT(Float.BYTES), DOUBLE(Double.BYTES), HEX(0),
-    /** Text, which the topic's converter has made of the bytes or will make bytes of. */
+    /** JSON text that the topic's converter produces from the bytes, or turns into bytes. */
     CONVERTER(0);
 
     private final int length;
@@ -19,12 +19,12 @@ public enum Form {
     }
 
     /**
-     * @return a number or a string; null for bytes that are text, which need no other form
-     * @throws IllegalArgumentException if they are too many or too few
+     * @return a number or a string; null if the bytes are already text
+     * @throws IllegalArgumentException if the length is wrong for this type
      */
     Object read(byte[] bytes) {
         if (length > 0 && bytes.length != length) {
-            throw new IllegalArgumentException(bytes.length + " bytes are no " + this + ", which has " + length);
+            throw new IllegalArgumentException("cannot read " + bytes.length + " bytes as " + this + "; expected " + length + " bytes");
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         return switch (this) {
@@ -39,9 +39,9 @@ public enum Form {
     }
 
     /**
-     * The other way round.
+     * Serializes a value given as text.
      *
-     * @throws IllegalArgumentException if it is no such number
+     * @throws IllegalArgumentException if the text is not valid for this type
      */
     public byte[] write(byte[] text) {
         if (this == TEXT || this == CONVERTER) {
@@ -60,7 +60,7 @@ public enum Form {
                 case TEXT, CONVERTER -> text;
             };
         } catch (IllegalArgumentException other) {
-            throw new IllegalArgumentException("'" + given + "' is no " + this, other);
+            throw new IllegalArgumentException("'" + given + "' is not a valid " + this + " value", other);
         }
     }
 

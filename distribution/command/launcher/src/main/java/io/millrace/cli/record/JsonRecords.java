@@ -22,12 +22,12 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 /** Reads records from lines of JSON: the inverse of {@link RecordText#fields}. */
 public record JsonRecords(Form keys, Form values) {
 
-    /** How much a line resembles a record. */
+    /** How closely a line resembles an exported record. */
     public enum Likeness {
         NONE,
-        /** It has only a record's fields, but so might a user's own object. */
+        /** The line has only record fields, but it could also be the user's own object. */
         SOME,
-        /** It is what {@code consume --json} prints, even if a field or two were removed. */
+        /** The line is output of {@code consume --json}, possibly with one or two fields removed. */
         EXPORTED
     }
 
@@ -56,23 +56,23 @@ public record JsonRecords(Form keys, Form values) {
     }
 
     /**
-     * @return key and value as text of their forms, or as bytes if they were in Base64
-     * @throws IllegalArgumentException that names the line and the field
+     * @return a record whose key and value are still text, or raw bytes if they were in Base64
+     * @throws IllegalArgumentException with the line and the field that is invalid
      */
     public Draft read(String what, byte[] line) {
         String text = Printable.utf8(line);
         if (text == null) {
-            throw new IllegalArgumentException(what + " is not UTF-8; name its encoding with --encoding");
+            throw new IllegalArgumentException(what + " is not UTF-8; specify its encoding with --encoding");
         }
         try (JsonParser json = JSON.createParser(text)) {
             Draft draft = record(what, json, text);
             if (json.nextToken() != null) {
-                throw new IllegalArgumentException("something follows the record; write one on each line");
+                throw new IllegalArgumentException("unexpected content after the record; write one record per line");
             }
             return draft;
         } catch (JsonProcessingException broken) {
             throw new IllegalArgumentException(what + " is not one JSON object: " + Printable.of(broken.getOriginalMessage().lines().findFirst().orElse(""))
-                    + "; 'jq -c' writes one on each line", broken);
+                    + "; 'jq -c' writes one object per line", broken);
         } catch (IOException | IllegalArgumentException wrong) {
             throw new IllegalArgumentException(what + ": " + Printable.of(String.valueOf(wrong.getMessage())), wrong);
         }
@@ -80,7 +80,7 @@ public record JsonRecords(Form keys, Form values) {
 
     private Draft record(String what, JsonParser json, String text) throws IOException {
         if (json.nextToken() != JsonToken.START_OBJECT) {
-            throw new IllegalArgumentException("a record is a JSON object such as {\"key\":\"k\",\"value\":\"v\"}");
+            throw new IllegalArgumentException("a record must be a JSON object such as {\"key\":\"k\",\"value\":\"v\"}");
         }
         Set<String> seen = new HashSet<>();
         byte[] key = null;
@@ -96,9 +96,9 @@ public record JsonRecords(Form keys, Form values) {
                 case "partition" -> partition = number(json, field, 0, Integer.MAX_VALUE);
                 case "timestamp" -> timestamp = number(json, field, NO_TIMESTAMP, Long.MAX_VALUE);
                 case "headers" -> headers = headers(json, text);
-                // They tell where the record came from.
+                // These only describe where the record came from.
                 case "topic", "offset" -> json.skipChildren();
-                default -> throw new IllegalArgumentException("a record has no field '" + field + "'; there are " + String.join(", ", CONTENT) + ", "
+                default -> throw new IllegalArgumentException("a record has no field '" + field + "'; valid fields are " + String.join(", ", CONTENT) + ", "
                         + String.join(", ", METADATA) + ". To write each line as a value, use --input lines");
             }
         }
@@ -108,12 +108,12 @@ public record JsonRecords(Form keys, Form values) {
         return new Draft(what, key, value, partition == null ? null : partition.intValue(), timestamp == null || timestamp == NO_TIMESTAMP ? null : timestamp, headers);
     }
 
-    /** Returns the name of the current field, and moves on to its value. */
+    /** Returns the name of the current field and advances to its value. Rejects duplicates. */
     private static String once(JsonParser json, Set<String> seen) throws IOException {
         String field = json.currentName();
         String plain = field.endsWith("_base64") ? field.substring(0, field.length() - "_base64".length()) : field;
         if (!seen.add(plain)) {
-            throw new IllegalArgumentException("'" + plain + "' and '" + plain + "_base64' exclude each other");
+            throw new IllegalArgumentException("'" + plain + "' and '" + plain + "_base64' are mutually exclusive");
         }
         json.nextToken();
         return field;
@@ -125,7 +125,7 @@ public record JsonRecords(Form keys, Form values) {
         }
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
                 || json.getLongValue() < least || json.getLongValue() > most) {
-            throw new IllegalArgumentException("'" + field + "' must be a whole number from 0 to " + most + (field.equals("timestamp") ? ", in milliseconds since 1970" : ""));
+            throw new IllegalArgumentException("'" + field + "' must be an integer from 0 to " + most + (field.equals("timestamp") ? ", in milliseconds since 1970" : ""));
         }
         return json.getLongValue();
     }
@@ -162,7 +162,7 @@ public record JsonRecords(Form keys, Form values) {
         return headers;
     }
 
-    /** @param option the one that sets the form; null if there is none */
+    /** @param option the command-line option that sets the type; null if there is none */
     private static byte[] content(JsonParser json, String text, String field, Form form, String option) throws IOException {
         JsonToken token = json.currentToken();
         if (token == JsonToken.VALUE_NULL) {
@@ -178,14 +178,14 @@ public record JsonRecords(Form keys, Form values) {
             return utf8(field, text.substring(start, (int) json.currentTokenLocation().getCharOffset() + 1));
         }
         if (token.isNumeric() && form == Form.TEXT) {
-            throw new IllegalArgumentException("'" + field + "' is a number; put it in quotes to write it as text" + (option == null ? "" : ", or give " + option + " as to consume"));
+            throw new IllegalArgumentException("'" + field + "' is a number; put it in quotes to write it as text" + (option == null ? "" : ", or pass the same " + option + " as to consume"));
         }
         return utf8(field, json.getText());
     }
 
     private static byte[] base64(JsonParser json, String field, Form form, String option) throws IOException {
         if (form != Form.TEXT) {
-            throw new IllegalArgumentException("'" + field + "' has bytes already; leave out " + option);
+            throw new IllegalArgumentException("'" + field + "' is already binary; remove " + option);
         }
         if (json.currentToken() != JsonToken.VALUE_STRING) {
             throw new IllegalArgumentException("'" + field + "' must be a string");
@@ -204,7 +204,7 @@ public record JsonRecords(Form keys, Form values) {
             encoded.get(bytes);
             return bytes;
         } catch (CharacterCodingException halved) {
-            throw new IllegalArgumentException("'" + field + "' has half of a surrogate pair, which UTF-8 cannot hold", halved);
+            throw new IllegalArgumentException("'" + field + "' contains an unpaired surrogate, which UTF-8 cannot encode", halved);
         }
     }
 }

@@ -6,7 +6,10 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits a line into key and value. As in kcat, {@code \t}, {@code \n}, {@code \r} and {@code \xNN} are escapes, and any other backslash is itself. */
+/**
+ * Splits a line into key and value. As in kcat, {@code \t}, {@code \n}, {@code \r} and {@code \xNN} are escapes, and
+ * any other backslash is literal.
+ */
 public final class KeySeparator {
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\([tnr0]|x\\p{XDigit}{2})");
@@ -38,6 +41,6 @@ public final class KeySeparator {
                 return new Draft(what, Arrays.copyOf(line, end), Arrays.copyOfRange(line, end + bytes.length, line.length));
             }
         }
-        throw new IllegalArgumentException(what + " has no '" + typed + "' that ends its key");
+        throw new IllegalArgumentException(what + " has no key separator '" + typed + "'");
     }
 }

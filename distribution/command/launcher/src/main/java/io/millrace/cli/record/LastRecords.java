@@ -9,8 +9,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Keeps the last records of several partitions. Offsets order a partition; timestamps only merge partitions. So a record counts as no older than any before it
- * in its partition. One thread.
+ * Keeps the last N records of several partitions. Within a partition, offsets define the order; timestamps only merge
+ * partitions. A record therefore never counts as older than an earlier one in its partition. Not thread-safe.
  */
 public final class LastRecords {
 
@@ -30,9 +30,9 @@ public final class LastRecords {
     }
 
     /**
-     * Takes the records of each partition in the order of their offsets.
+     * Adds a record. The records of a partition must be added in offset order.
      *
-     * @param isSought false for one that is filtered out, and only tells how far back the partition was read
+     * @param matches false for a filtered-out record, which only shows how far back the partition was read
      */
     public void add(ConsumerRecord<byte[], byte[]> record, boolean isSought) {
         TopicPartition partition = new TopicPartition(record.topic(), record.partition());
@@ -46,12 +46,12 @@ public final class LastRecords {
         }
     }
 
-    /** Whether records before those that were added could be among the last ones. */
+    /** Returns whether earlier records of the partition could still be among the last N. */
     public boolean needsEarlier(TopicPartition partition) {
         return added.getOrDefault(partition, 0L) < count && (kept.size() < count || firstTimes.getOrDefault(partition, Long.MAX_VALUE) > kept.element().time());
     }
 
-    /** The oldest first. */
+    /** Returns the records, oldest first. */
     public List<ConsumerRecord<byte[], byte[]>> records() {
         return kept.stream().sorted(ORDER).map(Entry::record).toList();
     }

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * Lines as bytes, whatever their encoding. Line ends of Windows and a byte-order mark, which editors leave, belong to no line. A lone carriage return
- * ends a line only in input that has no line feed in its first 64 kB, as old Macs save it. One thread.
+ * Reads lines as bytes, without decoding them. Strips CRLF line endings and a leading byte-order mark. A lone carriage
+ * return ends a line only if the first 64 kB have no line feed, as in classic Mac OS files. Not thread-safe.
  */
 public final class Lines {
 
@@ -25,7 +25,7 @@ public final class Lines {
     private boolean isAfterReturn;
     private boolean hasEnded;
 
-    /** @param limit bytes of a line that are read at most */
+    /** @param limit the maximum length of a line in bytes */
     public Lines(InputStream input, int limit) {
         this(input, limit, true);
     }
@@ -37,12 +37,12 @@ public final class Lines {
         this.limit = limit;
     }
 
-    /** How many lines have been read. */
+    /** Returns the number of lines read so far. */
     public long number() {
         return number;
     }
 
-    /** Whether {@link #next} would have to wait for more of the input. */
+    /** Returns whether {@link #next} would block for more input. */
     public boolean isWaited() throws IOException {
         return lineEnd() == to && input.available() == 0;
     }
@@ -55,7 +55,7 @@ public final class Lines {
         return end;
     }
 
-    /** Appends to the buffer. A terminal is not asked again after its end. */
+    /** Appends to the buffer. Never reads again after EOF, because a terminal would block for more input. */
     private void read() throws IOException {
         int count = hasEnded ? -1 : input.read(buffer, to, buffer.length - to);
         hasEnded = count < 0;
@@ -63,10 +63,10 @@ public final class Lines {
     }
 
     /**
-     * Blocks.
+     * Reads the next line. Blocks.
      *
      * @return null at the end
-     * @throws IOException also for a line beyond the limit, which is not read to its end
+     * @throws IOException also if a line exceeds the limit; the rest of it is not read
      */
     public byte[] next() throws IOException {
         if (mustLookAhead) {
@@ -95,7 +95,7 @@ public final class Lines {
             }
             int end = lineEnd();
             if (end - from + (line == null ? 0 : line.size()) > limit) {
-                throw new IOException("line " + (number + 1) + " is longer than " + (limit >> 20) + " MB, the most that a record can have");
+                throw new IOException("line " + (number + 1) + " is longer than " + (limit >> 20) + " MB, the maximum record size");
             }
             boolean ended = end < to;
             isAfterReturn = ended && buffer[end] == '\r';

@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where in a partition to begin, in the words of the command line. */
+/** A position in a partition, as given on the command line. */
 public sealed interface Position {
 
-    /** What {@link #parse} reads, for people who typed something else. */
+    /** The formats that {@link #parse} accepts, for help and error messages. */
     String WORDS = "beginning or earliest, end or latest, an offset such as 1200, a time such as 2026-01-31T14:00, 14:00 or 1769864400000 (milliseconds since 1970), "
-            + "or how long ago, such as 90s, 10m, 2h or 7d";
+            + "or a duration before now, such as 90s, 10m, 2h or 7d";
 
     record Beginning() implements Position {}
 
@@ -30,13 +30,13 @@ public sealed interface Position {
         private static final long FIRST_TIMESTAMP = 1_000_000_000_000L;
         private static final long LAST_TIMESTAMP = 9_999_999_999_999L;
 
-        /** Whether it is really a timestamp as {@code consume} prints it: it has 13 digits, and no partition's offsets do. */
+        /** Returns whether this is really a timestamp in milliseconds: it has 13 digits and no end offset does. */
         public boolean isTimestamp(Collection<Long> endOffsets) {
             return offset >= FIRST_TIMESTAMP && offset <= LAST_TIMESTAMP && endOffsets.stream().allMatch(end -> end < FIRST_TIMESTAMP);
         }
     }
 
-    /** The first record of that time or later. */
+    /** The first record at or after that time. */
     record Time(Instant time) implements Position {}
 
     Pattern NUMBER = Pattern.compile("\\d{1,18}");
@@ -44,8 +44,8 @@ public sealed interface Position {
     Map<String, Duration> UNITS = Map.of("s", Duration.ofSeconds(1), "m", Duration.ofMinutes(1), "h", Duration.ofHours(1), "d", Duration.ofDays(1));
 
     /**
-     * @param clock tells what is ago, and the zone of times that name none
-     * @throws IllegalArgumentException that says what is understood
+     * @param clock provides the current time, and the zone for times that have none
+     * @throws IllegalArgumentException with the accepted formats
      */
     static Position parse(String text, Clock clock) {
         Matcher ago = AGO.matcher(text);
@@ -61,7 +61,7 @@ public sealed interface Position {
         try {
             return new Time(time(text.replace(' ', 'T'), clock));
         } catch (DateTimeException _) {
-            throw new IllegalArgumentException("'" + text + "' is no place in a topic; there are " + WORDS);
+            throw new IllegalArgumentException("'" + text + "' is not a valid position; use " + WORDS);
         }
     }
 

@@ -5,12 +5,12 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Text of strangers that a terminal can be shown: nothing in it moves the cursor, changes colours or turns the direction of reading. */
+/** Escapes untrusted text for a terminal, so that it cannot move the cursor or change colours or text direction. */
 public final class Printable {
 
     private Printable() {}
 
-    /** One line; what is not UTF-8 or no character to see is written as an escape. */
+    /** Returns a single line, with invalid UTF-8 and unprintable characters escaped. */
     public static String of(byte[] bytes) {
         String text = utf8(bytes);
         if (text != null) {
@@ -23,7 +23,7 @@ public final class Printable {
         return escaped.toString();
     }
 
-    /** One line; the text itself if there is nothing to escape. */
+    /** Returns a single line, with unprintable characters escaped. */
     public static String of(String text) {
         if (text.codePoints().noneMatch(Printable::isHarmful)) {
             return text;
@@ -47,7 +47,7 @@ public final class Printable {
         return escaped.toString();
     }
 
-    /** @return null if it is not UTF-8 */
+    /** @return null if the bytes are not valid UTF-8 */
     static String utf8(byte[] bytes) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -56,7 +56,7 @@ public final class Printable {
         }
     }
 
-    /** Control characters but the tabulator, line separators, and those that turn the direction of what follows. */
+    /** Matches control characters except tab, line separators, and bidirectional formatting characters. */
     private static boolean isHarmful(int code) {
         return code < ' ' && code != '\t' || code >= 0x7f && code < 0xa0 || code >= 0x2028 && code <= 0x202e || code >= 0x2066 && code <= 0x2069;
     }

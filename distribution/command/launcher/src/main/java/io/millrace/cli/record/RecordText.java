@@ -11,33 +11,33 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Makes lines of records.
+ * Formats records as lines.
  *
- * @param format with {@code %v} and so on; null for the value, after the key and a tabulator if there is one
- * @param safe whether a terminal shows it, so that bytes are not written as they are
+ * @param format a template with placeholders such as {@code %v}; null for the key (if any), a tab and the value
+ * @param escape whether to escape unprintable bytes, because the output is a terminal
  */
 public record RecordText(String format, Form key, Form value, boolean safe) {
 
-    /** What a format knows, for people who ask. */
+    /** The placeholders of a format, for help and error messages. */
     public static final String SIGNS = "%%k key, %%v value, %%t topic, %%p partition, %%o offset, %%T timestamp, %%h headers, \\t, \\n";
 
     private static final byte[] NOTHING = {};
 
-    /** @throws IllegalArgumentException for a sign that is not known */
+    /** @throws IllegalArgumentException for an unknown placeholder */
     public RecordText {
         for (int i = 0; format != null && i < format.length(); i++) {
             char sign = format.charAt(i);
             if (sign == '%' || sign == '\\') {
                 i++;
                 if (i == format.length() || (sign == '%' ? "kvstpoTh%" : "tnr0\\").indexOf(format.charAt(i)) < 0) {
-                    throw new IllegalArgumentException("'" + format.substring(i - 1, Math.min(i + 1, format.length())) + "' means nothing in a format; there are "
+                    throw new IllegalArgumentException("'" + format.substring(i - 1, Math.min(i + 1, format.length())) + "' is not a valid placeholder; use "
                             + SIGNS.replace("%%", "%"));
                 }
             }
         }
     }
 
-    /** With its line end. */
+    /** Returns the formatted record, including the line feed. */
     public byte[] line(ConsumerRecord<byte[], byte[]> record) {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         if (format == null) {
@@ -109,7 +109,7 @@ public record RecordText(String format, Form key, Form value, boolean safe) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** All there is of a record. What is not UTF-8 is in a field of another name, as Base64. */
+    /** Returns all fields of a record. Data that is not UTF-8 is in Base64, in a field that ends in {@code _base64}. */
     public Map<String, Object> fields(ConsumerRecord<byte[], byte[]> record) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("topic", record.topic());

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Text of another encoding as UTF-8. It never waits for more input than a line, so that pipes keep flowing. One thread.
+ * Transcodes text to UTF-8. Never waits for more than one line of input, so that pipes keep flowing. Not thread-safe.
  * Reading malformed text throws {@link IllegalArgumentException}.
  */
 public final class Utf8Input extends InputStream {
@@ -32,7 +32,7 @@ public final class Utf8Input extends InputStream {
     /**
      * Blocks until the first line has arrived.
      *
-     * @param charset null to recognize UTF-16 and UTF-32, and to pass everything else on as it is
+     * @param charset null to detect UTF-16 and UTF-32, and to pass everything else through unchanged
      */
     public static InputStream of(InputStream input, Charset charset) throws IOException {
         BufferedInputStream buffered = new BufferedInputStream(input);
@@ -40,7 +40,7 @@ public final class Utf8Input extends InputStream {
         return found == null ? buffered : new Utf8Input(buffered, found);
     }
 
-    /** In hexadecimal, to the first line feed. */
+    /** Returns the first bytes in hexadecimal, up to the first line feed. */
     private static String sample(InputStream input) throws IOException {
         input.mark(SAMPLE_BYTES);
         StringBuilder sample = new StringBuilder();
@@ -106,7 +106,7 @@ public final class Utf8Input extends InputStream {
             position = 0;
             return true;
         } catch (CharacterCodingException malformed) {
-            throw new IllegalArgumentException("the input is not valid " + charset + "; name its encoding with --encoding, or write its bytes unchanged with --encoding binary", malformed);
+            throw new IllegalArgumentException("the input is not valid " + charset + "; specify its encoding with --encoding, or write its bytes unchanged with --encoding binary", malformed);
         }
     }
 }

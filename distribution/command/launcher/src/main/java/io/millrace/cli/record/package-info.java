@@ -1,2 +1,2 @@
-/** Records as people see and type them: where to begin reading, lines that become records, records that become lines. */
+/** Input and output of {@code produce} and {@code consume}: start positions, record parsing and formatting. */
 package io.millrace.cli.record;

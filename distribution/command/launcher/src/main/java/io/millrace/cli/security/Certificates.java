@@ -22,10 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A certificate authority and the certificate of a node, as PEM files in one folder. Made by the JDK's {@code keytool}, the only one of its parts that signs
- * certificates.
+ * A CA and a node's certificate, as PEM files in one directory. They are created with {@code keytool}, the only part
+ * of the JDK that can sign certificates.
  *
- * @param folder need not exist
+ * @param directory need not exist
  */
 public record Certificates(Path folder) {
 
@@ -37,12 +37,12 @@ public record Certificates(Path folder) {
     private static final int LIMIT_SECONDS = 60;
     private static final int PEM_LINE = 64;
 
-    /** What clients trust. */
+    /** Returns the CA certificate, which clients trust. */
     public Path authority() {
         return folder.resolve("ca.crt");
     }
 
-    /** Signs; needed only to renew. */
+    /** Returns the CA's private key, which is needed only to issue certificates. */
     public Path authorityKey() {
         return folder.resolve("ca.key");
     }
@@ -56,15 +56,15 @@ public record Certificates(Path folder) {
     }
 
     /**
-     * Makes what there is not: the authority once, the node's certificate each time.
+     * Issues a new node certificate, and creates the CA if it does not exist.
      *
-     * @param names host names and addresses by which clients reach the node, beside those that its certificate has already
+     * @param names host names and IP addresses to add to those in the node's current certificate
      */
     public void make(List<String> names) throws IOException {
         makeFor(folder, names);
     }
 
-    /** Likewise, by this authority for a node whose files are in another folder, with the authority's certificate and without its key. */
+    /** Issues a certificate for another node and writes it to that node's directory, with the CA certificate. */
     public void makeFor(Path target, List<String> names) throws IOException {
         Files.createDirectories(target);
         Certificates node = new Certificates(target);
@@ -110,9 +110,9 @@ public record Certificates(Path folder) {
 
     private void keepAuthority(Path store, String password) throws IOException, GeneralSecurityException {
         if (!Files.exists(authorityKey())) {
-            throw new IOException("there is " + authority() + " and not its key, " + authorityKey() + ", which signs; a node that joined others has its certificate from the machine"
-                    + " where that key is: run 'millrace secure --node HOST --out DIR' there, and copy DIR/tls to here. If the key is lost, remove the folder " + folder
-                    + " to have a new authority, which all clients have to be given then");
+            throw new IOException("the CA certificate " + authority() + " exists, but its private key " + authorityKey() + " does not; for a node that joined a cluster,"
+                    + " run 'millrace secure --node HOST --out DIR' on the machine that has the key, and copy DIR/tls here. If the key is lost, remove the directory " + folder
+                    + " to create a new CA, and distribute its certificate to all clients");
         }
         KeyStore keys = KeyStore.getInstance("PKCS12");
         keys.load(null, null);
@@ -138,7 +138,7 @@ public record Certificates(Path folder) {
         String told = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IOException("keytool makes no certificate: " + told.strip());
+                throw new IOException("keytool failed to create a certificate: " + told.strip());
             }
         } catch (InterruptedException stopped) {
             process.destroy();

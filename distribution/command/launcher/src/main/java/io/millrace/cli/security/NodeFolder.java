@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The settings of a further node of a closed cluster: a folder that is copied to its machine. */
+/** The configuration directory for an additional node of a secured cluster. The operator copies it to that node. */
 public final class NodeFolder {
 
-    /** What nodes of a cluster have to say alike, as clients may come to any of them. */
+    /** Settings that must be the same on all nodes, because clients may connect to any of them. */
     private static final List<String> ALIKE = List.of("listen.protocol", "super.users", "authorizer.class.name", "allow.everyone.if.no.acl.found", "http.encrypt",
             "connections.max.reauth.ms", "sasl.", "cluster.ssl.names");
     private static final String SETTINGS = "millrace.properties";
@@ -21,15 +21,15 @@ public final class NodeFolder {
     private NodeFolder() {
     }
 
-    /** Whether a name leads to the machine itself, whichever that is. */
+    /** Returns whether the host is a loopback name or address. */
     public static boolean isLocal(String host) {
         return host.equalsIgnoreCase("localhost") || host.startsWith("127.") || host.equals("::1");
     }
 
     /**
-     * Where a node listens that others reach by a name: at all addresses of its machine, as the name may lead to another one there.
+     * Returns a node's listener settings. It binds to all interfaces, as its name may resolve differently on its host.
      *
-     * @return by configuration key; empty for a node that only its own machine reaches
+     * @return addresses by setting name; empty for a loopback host
      */
     public static Map<String, String> addresses(String host) {
         Map<String, String> addresses = new LinkedHashMap<>();
@@ -43,16 +43,16 @@ public final class NodeFolder {
     }
 
     /**
-     * Writes the folder, or into one that it wrote before: then only the certificate is new.
+     * Writes the directory. If this command wrote it before, only the certificate is replaced.
      *
-     * @param authority of the cluster
-     * @param known     settings of the node that has it
+     * @param ca the cluster's CA
+     * @param sourceSettings the settings of the node that has the CA
      */
     public static void write(Path folder, String host, Certificates authority, Map<String, String> known) throws IOException {
         Path settings = folder.resolve(SETTINGS);
         boolean isThere = Files.exists(settings);
         if (isThere && !TextFile.read(settings).properties().containsKey("ssl.certificate")) {
-            throw new IOException(settings + " is there and was not written by this command; name another folder with --out");
+            throw new IOException(settings + " already exists and was not written by this command; specify another directory with --out");
         }
         List<String> names = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
         names.add(host);
@@ -68,7 +68,7 @@ public final class NodeFolder {
         });
         wanted.put("ssl.certificate", "tls/node.crt");
         wanted.put("ssl.key", "tls/node.key");
-        PrivateFile.write(settings, "# A node of a cluster whose clients log in over TLS; written by 'millrace secure --node'.\n"
+        PrivateFile.write(settings, "# A node of a cluster with TLS and SASL authentication; written by 'millrace secure --node'.\n"
                 + wanted.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue().replace("\\", "\\\\") + "\n").collect(Collectors.joining()));
     }
 }

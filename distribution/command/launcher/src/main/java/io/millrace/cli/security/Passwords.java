@@ -11,7 +11,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Passwords, and what SCRAM keeps of them (RFC 5802): enough to recognise one, too little to log in with. */
+/** Generates passwords and their SCRAM credentials (RFC 5802), which can verify a password but not replace it. */
 public final class Passwords {
 
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
@@ -23,13 +23,13 @@ public final class Passwords {
     private Passwords() {
     }
 
-    /** One that nobody guesses, and that means nothing to shells and in configuration files: letters and digits. */
+    /** Returns a random password of letters and digits, which needs no quoting in shells or configuration files. */
     public static String random() {
         return new SecureRandom().ints(LENGTH, 0, LETTERS.length()).mapToObj(letter -> LETTERS.substring(letter, letter + 1)).collect(Collectors.joining());
     }
 
     /**
-     * The lines by which a node's first start learns of a user, one for each mechanism.
+     * Returns a user's lines for {@code first-users.properties}, one per SCRAM mechanism.
      *
      * @param user letters, digits and hyphens
      */

@@ -10,20 +10,20 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 
-/** Files that appear with all their content, those with secrets for their owner alone. */
+/** Writes files atomically. Files with secrets are readable only by their owner. */
 public final class PrivateFile {
 
     private PrivateFile() {
     }
 
-    /** One that nobody else may read, where the file system knows owners. */
+    /** Writes a file that only its owner can read, if the file system has POSIX permissions. */
     public static void write(Path file, String content) throws IOException {
         boolean hasOwners = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
         replace(file, content, hasOwners ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))}
                 : new FileAttribute<?>[0]);
     }
 
-    /** One that others may read. */
+    /** Replaces a file atomically. Without attributes, it gets the default permissions. */
     static void replace(Path file, String content, FileAttribute<?>... attributes) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
         Path part = file.resolveSibling(file.getFileName() + ".part");
@@ -36,14 +36,14 @@ public final class PrivateFile {
         Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** For what another user has to read, such as the one that a service runs as. Who is not root can give nothing away, and keeps it. */
+    /** Gives a file the owner of another one, such as a service's OS user. Has no effect without root privileges. */
     public static void giveToOwnerOf(Path example, Path file) throws IOException {
         UserPrincipal owner = Files.getOwner(example);
         if (!owner.equals(Files.getOwner(file))) {
             try {
                 Files.setOwner(file, owner);
             } catch (FileSystemException notAllowed) {
-                // A node that cannot read it says so.
+                // A node that cannot read the file reports that itself.
             }
         }
     }

@@ -1,2 +1,2 @@
-/** What encryption and logins begin with: certificates and the first user. */
+/** Bootstraps TLS and authentication: certificates and the first user. */
 package io.millrace.cli.security;

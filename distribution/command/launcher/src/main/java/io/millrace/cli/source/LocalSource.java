@@ -25,7 +25,7 @@ record LocalSource(Path path) implements PluginSource {
             jars = tree.filter(file -> isJar(path.relativize(file).toString()) && Files.isRegularFile(file)).sorted().toList();
         }
         if (jars.isEmpty()) {
-            throw new IOException("folder " + path + " holds no jar; name the folder that has the plugin's jars in it");
+            throw new IOException("directory " + path + " contains no jar; specify the directory with the plugin's jars");
         }
         progress.accept("packing " + jars.size() + " jar(s) of " + path);
         return JarPackage.write(work.resolve(path.toRealPath().getFileName() + ".zip"), jars);

@@ -52,7 +52,7 @@ record MavenSource(String coordinates, Path library) implements PluginSource {
             }
         }
         if (jars.isEmpty()) {
-            throw new IOException("mvn:" + coordinates + " cannot be fetched: " + library + " has no jars; unpack the distribution again");
+            throw new IOException("mvn:" + coordinates + " cannot be fetched: " + library + " contains no jars; unpack the distribution again");
         }
         return jars.toArray(URL[]::new);
     }

@@ -34,7 +34,7 @@ public sealed interface PluginSource permits LocalSource, UrlSource, MavenSource
             return new UrlSource(text, largestBytes);
         }
         if (lower.matches("[a-z][a-z0-9+.-]+:.*") && !Files.exists(Path.of(text))) {
-            throw new IOException(text + " is no source of plugins; name a file or folder, a URL of http, https or file, or mvn:GROUP:ARTIFACT:VERSION");
+            throw new IOException(text + " is not a valid plugin source; specify a file or directory, an http, https or file URL, or mvn:GROUP:ARTIFACT:VERSION");
         }
         return new LocalSource(Path.of(text));
     }

@@ -42,7 +42,7 @@ record UrlSource(String url, long largestBytes) implements PluginSource {
         try {
             HttpURLConnection connection = answering(uri);
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException(url + " answered " + connection.getResponseCode() + " " + connection.getResponseMessage());
+                throw new IOException(url + " returned HTTP " + connection.getResponseCode() + " " + connection.getResponseMessage());
             }
             if (connection.getContentLengthLong() > largestBytes) {
                 throw tooLarge();
@@ -71,12 +71,12 @@ record UrlSource(String url, long largestBytes) implements PluginSource {
             }
             URI next = target(uri, location);
             if (uri.getScheme().equalsIgnoreCase("https") && !next.getScheme().equalsIgnoreCase("https")) {
-                throw new IOException(url + " leads from https to " + next + ", where anybody on the way could change the file; fetch it yourself if that is meant");
+                throw new IOException(url + " redirects from https to " + next + ", where the file could be modified in transit; if you accept that, download it manually");
             }
             connection.disconnect();
             uri = next;
         }
-        throw new IOException(url + " leads from one address to the next more than " + MOST_REDIRECTS + " times");
+        throw new IOException(url + " redirects more than " + MOST_REDIRECTS + " times");
     }
 
     private int status(HttpURLConnection connection, URI uri) throws IOException {
@@ -87,7 +87,7 @@ record UrlSource(String url, long largestBytes) implements PluginSource {
                 throw e;
             }
             // A server that breaks off the handshake is seen as either.
-            throw new IOException(url + " cannot be fetched: no safe connection to " + uri + ": " + e.getMessage(), e);
+            throw new IOException(url + " cannot be fetched: cannot establish a TLS connection to " + uri + ": " + e.getMessage(), e);
         }
     }
 
@@ -100,7 +100,7 @@ record UrlSource(String url, long largestBytes) implements PluginSource {
         } catch (IllegalArgumentException _) {
             // Told below.
         }
-        throw new IOException(url + " leads to " + location + ", which is no address of http or https");
+        throw new IOException(url + " redirects to " + location + ", which is not an http or https URL");
     }
 
     private void copy(InputStream in, OutputStream out, long announced, Consumer<String> progress) throws IOException {
@@ -124,7 +124,7 @@ record UrlSource(String url, long largestBytes) implements PluginSource {
     }
 
     private IOException tooLarge() {
-        return new IOException(url + " is larger than " + largestBytes + " bytes; raise --max-bytes (and plugin.max.bytes of the platform) if that is meant");
+        return new IOException(url + " is larger than " + largestBytes + " bytes; raise --max-bytes (and the node's plugin.max.bytes) to allow it");
     }
 
     private static String fileName(URLConnection connection) {

@@ -10,7 +10,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The answer of {@code GET /status} on one screen. Problems come first and are never shortened; everything else is, to 24 lines of 100 columns. */
+/**
+ * Summarizes the response of {@code GET /status} on one screen. Problems come first and are never truncated.
+ * Everything else is truncated to 24 lines of 100 columns.
+ */
 public final class StatusSummary {
 
     private static final int COLUMNS = 100;
@@ -50,14 +53,14 @@ public final class StatusSummary {
             // Users look for their own topics, and internal ones would fill the list.
             lagging.stream().sorted(Comparator.comparing(partition -> text(partition, "topic").matches("__.*|connect-(configs|offsets|status)")))
                     .limit(LAGGING_SHOWN).forEach(partition -> lines.add("  " + partition.get("topic") + " " + partition.get("partition")
-                    + "  leader=" + partition.get("leader") + "  " + partition.get("not_in_sync") + " not in sync"));
+                    + "  leader=" + partition.get("leader") + "  " + partition.get("not_in_sync") + " not in the ISR"));
             if (lagging.size() > LAGGING_SHOWN) {
                 lines.add("  and more; see --all");
             }
         }
         int stuck = objects(status.get("stuck_plugin_threads")).size();
         if (stuck > 0) {
-            lines.add(stuck + (stuck == 1 ? " thread" : " threads") + " of removed plugins did not end; see 'millrace plugin leaks'");
+            lines.add(stuck + (stuck == 1 ? " thread" : " threads") + " of removed plugins did not stop; see 'millrace plugin leaks'");
         }
         lines.add("");
     }
@@ -74,7 +77,7 @@ public final class StatusSummary {
         Map<?, ?> listen = status.get("listen") instanceof Map<?, ?> addresses ? addresses : Map.of();
         long uptime = status.get("uptime_ms") instanceof Number millis ? millis.longValue() : 0;
         String http = text(listen, "http");
-        lines.add("Millrace runs as process " + status.get("pid") + ", version " + status.get("version") + ", up " + spelled(Duration.ofMillis(uptime)));
+        lines.add("Millrace is running as process " + status.get("pid") + ", version " + status.get("version") + ", up " + spelled(Duration.ofMillis(uptime)));
         lines.add((listen.get("kafka") == null ? "" : "Kafka protocol on " + listen.get("kafka") + ", ") + "REST on " + (http.contains("://") ? http : "http://" + http));
         if (data != null) {
             lines.add("data in " + data);
@@ -87,11 +90,11 @@ public final class StatusSummary {
             lines.add("nodes: " + nodes.stream().filter(node -> Boolean.TRUE.equals(node.get("live"))).count() + " of " + nodes.size() + " live");
         }
         for (Map<?, ?> node : nodes) {
-            String start = "  " + node.get("id") + "  " + node.get("kafka") + "  " + (Boolean.TRUE.equals(node.get("live")) ? "live" : "GONE") + "  leads " + node.get("leads");
+            String start = "  " + node.get("id") + "  " + node.get("kafka") + "  " + (Boolean.TRUE.equals(node.get("live")) ? "live" : "OFFLINE") + "  leader of " + node.get("leads");
             lines.add(node.get("duties") instanceof List<?> duties && !duties.isEmpty() ? fitted(start + "  runs ", duties.stream().map(String::valueOf).toList()) : start);
         }
         if (status.get("partitions") instanceof Map<?, ?> partitions) {
-            lines.add("partitions: " + partitions.get("all") + ", " + partitions.get("lacking_replicas") + " under-replicated, " + partitions.get("without_leader") + " without a leader");
+            lines.add("partitions: " + partitions.get("all") + ", " + partitions.get("lacking_replicas") + " under-replicated, " + partitions.get("without_leader") + " offline");
         }
     }
 
@@ -104,7 +107,7 @@ public final class StatusSummary {
         }
     }
 
-    /** What is starting, and remarks on what is well: whole, and as many as the screen has room for. */
+    /** Adds components that are starting and notes on healthy ones, untruncated, as many as fit on the screen. */
     private void notes() {
         List<Map<?, ?>> notes = findings.stream()
                 .filter(finding -> !PROBLEMS.contains(text(finding, "state")) && (!text(finding, "state").equals("OK") || !text(finding, "detail").isEmpty()))
@@ -124,7 +127,7 @@ public final class StatusSummary {
         return lines.stream().mapToInt(line -> Math.max(1, Math.ceilDiv(line.length(), COLUMNS))).sum();
     }
 
-    /** As many of the names as fit the line. */
+    /** Returns a line with as many of the names as fit. */
     private static String fitted(String start, List<String> names) {
         for (int count = Math.min(names.size(), COLUMNS); count > 0; count--) {
             String line = start + names.stream().limit(count).collect(Collectors.joining(", ")) + (count < names.size() ? " and " + (names.size() - count) + " more" : "");

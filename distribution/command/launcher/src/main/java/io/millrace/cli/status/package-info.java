@@ -1,2 +1,2 @@
-/** A node's status as people read it. */
+/** Formats a node's status for the terminal. */
 package io.millrace.cli.status;

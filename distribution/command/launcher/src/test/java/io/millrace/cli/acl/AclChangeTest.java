@@ -34,9 +34,9 @@ class AclChangeTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"a --topic t | operation is missing", "a --operation read | resource is missing", "--operation read --topic t | principal is missing",
         "a --operation write --group g | no operation write", "a --operation raed --topic t | 'raed'", "a --operation read --topic a*b | not a topic name",
-        "a --operation read --topic a, | not a topic name", "a --consumer --topic t | needs a --group", "a --producer --topic t --group g | does not apply to --group",
+        "a --operation read --topic a, | not a topic name", "a --consumer --topic t | requires --group", "a --producer --topic t --group g | does not apply to --group",
         "a --operation read --topic t --allow-host example.org | not an IP address", "a --operation read --topic t --deny-host 10.0.0.1 | --deny-principal",
-        "user:a --operation read --topic t | write User:a", "a --operation read --topic t --resource-pattern-type match | for list only"})
+        "user:a --operation read --topic t | use User:a", "a --operation read --topic t --resource-pattern-type match | for list only"})
     void anAclThatCouldNeverMatchIsRejected(String words, String complaint) {
         assertThatThrownBy(() -> parsed(words).toGrant()).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(complaint);
     }

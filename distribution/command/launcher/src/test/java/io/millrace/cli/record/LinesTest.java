@@ -35,7 +35,7 @@ class LinesTest {
         assertThatThrownBy(() -> read("short\n" + "x".repeat(11), 10)).isInstanceOf(IOException.class).hasMessageContaining("line 2");
     }
 
-    /** Lines end within, at and between the pieces that a pipe hands over. */
+    /** Lines end inside, at the edge of, and between the chunks that a pipe delivers. */
     @Test
     void anyLinesInAnyPiecesComeOutAsTheyWentIn() throws IOException {
         for (int seed = 0; seed < 200; seed++) {

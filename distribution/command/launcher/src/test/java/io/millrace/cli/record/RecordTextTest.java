@@ -36,7 +36,7 @@ class RecordTextTest {
         assertThat(line(new RecordText(null, Form.TEXT, Form.TEXT, false), record(null, new byte[] {'v'}))).isEqualTo("v\n");
     }
 
-    /** Others wrote it: it must not clear the screen of whoever looks at it. */
+    /** Records are untrusted: they must not clear the reader's screen. */
     @Test
     void aTerminalIsShownNoControlCharacters() {
         ConsumerRecord<byte[], byte[]> record = record(null, "\u001b[2J\n\u202etxt".getBytes(StandardCharsets.UTF_8));
@@ -60,7 +60,7 @@ class RecordTextTest {
     @ParameterizedTest
     @CsvSource({"SHORT, 70000", "LONG, 1.5", "DOUBLE, much", "HEX, abc"})
     void whatIsNotOfAFormIsRefusedByItsName(Form form, String text) {
-        assertThatThrownBy(() -> form.write(text.getBytes(StandardCharsets.UTF_8))).isInstanceOf(IllegalArgumentException.class).hasMessage("'" + text + "' is no " + form);
+        assertThatThrownBy(() -> form.write(text.getBytes(StandardCharsets.UTF_8))).isInstanceOf(IllegalArgumentException.class).hasMessage("'" + text + "' is not a valid " + form + " value");
     }
 
     @Test

@@ -88,8 +88,8 @@ class PluginSourceTest {
     @Test
     void aRedirectIsFollowedToHttpsAndNowhereElse() {
         // It has no certificate: that this is said of the second address shows that it was asked.
-        assertThatThrownBy(() -> fetch(url() + "/secured")).isInstanceOf(IOException.class).hasMessageContaining("no safe connection to " + secured);
-        assertThatThrownBy(() -> fetch(url() + "/astray")).isInstanceOf(IOException.class).hasMessageContaining("/own.jar, which is no address of http or https");
+        assertThatThrownBy(() -> fetch(url() + "/secured")).isInstanceOf(IOException.class).hasMessageContaining("cannot establish a TLS connection to " + secured);
+        assertThatThrownBy(() -> fetch(url() + "/astray")).isInstanceOf(IOException.class).hasMessageContaining("/own.jar, which is not an http or https URL");
         assertThatThrownBy(() -> fetch(url() + "/round")).isInstanceOf(IOException.class).hasMessageContaining("more than 10 times");
     }
 
@@ -126,11 +126,11 @@ class PluginSourceTest {
 
     @Test
     void aMissingSourceIsNamed() {
-        assertThatThrownBy(() -> fetch(url() + "/nothing.jar")).hasMessageEndingWith("/nothing.jar answered 404 Not Found");
+        assertThatThrownBy(() -> fetch(url() + "/nothing.jar")).hasMessageEndingWith("/nothing.jar returned HTTP 404 Not Found");
         assertThatThrownBy(() -> fetch(folder.resolve("no.jar").toString())).hasMessageEndingWith("no.jar does not exist");
-        assertThatThrownBy(() -> fetch(work.toString())).hasMessageContaining("holds no jar");
-        assertThatThrownBy(() -> fetch("ftp://host/x.jar")).hasMessageContaining("is no source of plugins");
-        assertThatThrownBy(() -> fetch("mvn:a:b:1")).hasMessageContaining("has no jars; unpack the distribution again");
+        assertThatThrownBy(() -> fetch(work.toString())).hasMessageContaining("contains no jar");
+        assertThatThrownBy(() -> fetch("ftp://host/x.jar")).hasMessageContaining("is not a valid plugin source");
+        assertThatThrownBy(() -> fetch("mvn:a:b:1")).hasMessageContaining("contains no jars; unpack the distribution again");
     }
 
     private Path fetch(String source) throws IOException {

@@ -39,7 +39,7 @@ class StatusSummaryTest {
     @Test
     void laggingPartitionsOfUsersAreNamedBeforeInternalOnes() {
         List<?> lagging = IntStream.range(0, 9).mapToObj(i -> Map.of("topic", i < 8 ? "__consumer_offsets" : "orders", "partition", i % 8, "leader", 1, "not_in_sync", List.of(3))).toList();
-        assertThat(StatusSummary.of(Map.of("state", "DEGRADED", "lagging", lagging), null)).containsSequence("lagging:", "  orders 0  leader=1  [3] not in sync");
+        assertThat(StatusSummary.of(Map.of("state", "DEGRADED", "lagging", lagging), null)).containsSequence("lagging:", "  orders 0  leader=1  [3] not in the ISR");
     }
 
     @Test
