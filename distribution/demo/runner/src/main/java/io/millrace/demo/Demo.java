@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
  * and delivered. With {@code --seconds} it ends by itself, after it has compared every window with the orders it was made of.
  */
 @Command(name = "millrace demo", sortOptions = false,
-        description = "Captures a real PostgreSQL, counts its orders in windows and writes the result back.")
+        description = "Capture changes from PostgreSQL, count orders in windows, and write the results back.")
 public final class Demo implements Callable<Integer> {
 
     private static final int WINDOW_SECONDS = 10;
@@ -43,16 +43,16 @@ public final class Demo implements Callable<Integer> {
     /** How often in a row, a second apart, everything must be equal before it counts as settled. */
     private static final int SETTLED = 3;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Run N seconds, drain, reconcile and exit: 0 if every window is exact, else 1.")
+    @Option(names = "--seconds", paramLabel = "N", description = "Run for N seconds, then drain, reconcile and exit with code 0 if every window is exact, otherwise 1.")
     private int seconds;
 
-    @Option(names = "--swap", description = "Replace the JDBC sink bundle by another build of it every few seconds.")
+    @Option(names = "--swap", description = "Replace the JDBC sink bundle with another build every few seconds.")
     private boolean swap;
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "1", description = "So many nodes make one cluster (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", paramLabel = "N", defaultValue = "1", description = "Number of nodes in the cluster (default: ${DEFAULT-VALUE}).")
     private int nodeCount;
 
-    @Option(names = "--kill", description = "Kill one of the nodes now and then, and start it again; needs --nodes 3 or more.")
+    @Option(names = "--kill", description = "Periodically kill and restart a node; requires --nodes 3 or more.")
     private boolean kill;
 
     @Option(names = "--rate", paramLabel = "N", defaultValue = "100", description = "New orders per second (default: ${DEFAULT-VALUE}).")
@@ -61,13 +61,13 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--postgres", paramLabel = "URL", description = "Use this server instead of the embedded one, with an empty database: postgresql://user:password@host:port/db")
     private String postgres;
 
-    @Option(names = "--data", paramLabel = "DIR", defaultValue = "demo-data", description = "Where everything is kept (default: ${DEFAULT-VALUE}); other --nodes, --kafka or --postgres get a subdirectory.")
+    @Option(names = "--data", paramLabel = "DIR", defaultValue = "demo-data", description = "Data directory (default: ${DEFAULT-VALUE}); runs with different --nodes, --kafka or --postgres use a subdirectory.")
     private Path data;
 
-    @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "localhost:9092", description = "Kafka protocol (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--listen", paramLabel = "HOST:PORT", defaultValue = "localhost:9092", description = "Address of the Kafka listener (default: ${DEFAULT-VALUE}).")
     private String listen;
 
-    @Option(names = "--kafka", paramLabel = "HOST:PORT,..", description = "Run on this Kafka cluster, with one node; its topics stay there.")
+    @Option(names = "--kafka", paramLabel = "HOST:PORT,..", description = "Run on this Kafka cluster, with one node; the demo's topics are not deleted afterwards.")
     private String kafka;
 
     @Option(names = "--http", paramLabel = "HOST:PORT", defaultValue = "localhost:8083", description = "REST (default: ${DEFAULT-VALUE}).")
@@ -105,16 +105,16 @@ public final class Demo implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (rate < 1 || rate > 100_000) {
-            throw new IllegalArgumentException("--rate " + rate + " is out of range; give 1 to 100000 orders per second");
+            throw new IllegalArgumentException("--rate " + rate + " is out of range; use 1 to 100000 orders per second");
         }
         if (nodeCount < 1 || nodeCount > MOST_NODES) {
-            throw new IllegalArgumentException("--nodes " + nodeCount + " is out of range; give 1 to " + MOST_NODES);
+            throw new IllegalArgumentException("--nodes " + nodeCount + " is out of range; use 1 to " + MOST_NODES);
         }
         if (kill && nodeCount < LEAST_TO_KILL) {
-            throw new IllegalArgumentException("--kill needs --nodes " + LEAST_TO_KILL + " or more: with fewer, everything stops with a node");
+            throw new IllegalArgumentException("--kill requires --nodes " + LEAST_TO_KILL + " or more: a smaller cluster loses its quorum when a node fails");
         }
         if (kafka != null && nodeCount > 1) {
-            throw new IllegalArgumentException("--kafka goes with one node; leave --nodes out");
+            throw new IllegalArgumentException("--kafka supports only one node; remove --nodes");
         }
         data = data.toAbsolutePath().normalize();
         Thread hook = new Thread(this::interrupt, "demo-shutdown");
@@ -163,7 +163,7 @@ public final class Demo implements Callable<Integer> {
                 // A new order would advance stream time past the grace period of the old ones, which are then dropped.
                 out.println("counting the orders that the last run left behind");
                 if (!awaitExact(database).exact()) {
-                    throw new IOException("the orders of the last run are not counted after " + DRAIN_SECONDS + " s; see the logs in " + data
+                    throw new IOException("the orders of the last run were not counted after " + DRAIN_SECONDS + " s; see the logs in " + data
                             + ", or delete that directory to start over");
                 }
                 writer.start();
@@ -173,7 +173,7 @@ public final class Demo implements Callable<Integer> {
             watch(view, rest);
             writer.stop();
             if (writer.failure() != null) {
-                throw new SQLException("the shop's database went away: " + writer.failure().getMessage(), writer.failure());
+                throw new SQLException("writing to the shop database failed: " + writer.failure().getMessage(), writer.failure());
             }
             return reconcile(database) ? 0 : 1;
         }
@@ -281,7 +281,7 @@ public final class Demo implements Callable<Integer> {
         out.println("draining");
         Reconciliation now = awaitExact(database);
         if (nodes != null && nodes.kills() > 0) {
-            out.println(nodes.kills() + " times a node was killed while orders flowed");
+            out.println(nodes.kills() + " node kills while orders flowed");
         }
         if (swaps > 0) {
             out.println(swaps + " swaps of the JDBC sink bundle while orders flowed");
@@ -371,8 +371,8 @@ public final class Demo implements Callable<Integer> {
             out.println("tables of the demo, its replication slot and its publication (millrace_shop_capture...) may still be on your server: " + e.getMessage());
             return;
         }
-        out.println(left.isEmpty() ? "took the demo's tables, replication slot and publication off your server"
-                : "took the demo's tables off your server; to take away the rest, run " + String.join("; ", left));
+        out.println(left.isEmpty() ? "removed the demo's tables, replication slot and publication from your server"
+                : "removed the demo's tables from your server; to remove the rest, run " + String.join("; ", left));
     }
 
     private static long millisSince(long startNanos) {

@@ -45,7 +45,7 @@ final class FirstRecord {
                 error = answer.getShort();
             } while ((error == LEADER_NOT_AVAILABLE || error == UNKNOWN_TOPIC_OR_PARTITION) && ++tries < 1_000);
             if (error != 0) {
-                throw new IOException("the broker answered error code " + error + " to the first record");
+                throw new IOException("the broker returned error code " + error + " for the first record");
             }
         }
     }

@@ -61,13 +61,13 @@ final class LiveView {
                     return;
                 }
                 if (!screen) {
-                    out.printf(Locale.ROOT, "%s  orders %,d (+%d/s, %d changed, %d deleted)  counted %,d, %d behind%s%s%n", elapsed(), written, perSecond,
+                    out.printf(Locale.ROOT, "%s  orders %,d (+%d/s, %d changed, %d deleted)  counted %,d, lag %d%s%s%n", elapsed(), written, perSecond,
                             writer.updated(), writer.deleted(), counted, written - counted, parts(), swaps > 0 ? "  swaps " + swaps : "");
                     return;
                 }
                 text.append(String.format(Locale.ROOT, "%n  shop      orders %,d  (+%d/s)   changed %,d   deleted %,d   customers %d%n", written, perSecond,
                         writer.updated(), writer.deleted(), row.getLong(3)));
-                text.append(String.format(Locale.ROOT, "  counted   orders %,d  (+%d/s)   behind %d%n", counted, Math.round((counted - lastCounted) / seconds), written - counted));
+                text.append(String.format(Locale.ROOT, "  counted   orders %,d  (+%d/s)   lag %d%n", counted, Math.round((counted - lastCounted) / seconds), written - counted));
                 lastCounted = counted;
             }
             text.append("  parts    ").append(parts()).append('\n');
@@ -93,7 +93,7 @@ final class LiveView {
             out.print(text);
             return;
         }
-        String head = "  Millrace demo   " + elapsed() + "   Ctrl-C ends it\n";
+        String head = "  Millrace demo   " + elapsed() + "   press Ctrl-C to stop\n";
         out.print("\u001b[H\u001b[2J" + head + text);
         out.flush();
     }

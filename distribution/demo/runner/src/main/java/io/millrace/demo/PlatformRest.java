@@ -72,7 +72,7 @@ final class PlatformRest implements AutoCloseable {
         HttpResponse<byte[]> response = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
         JsonNode body = JSON.readTree(response.body());
         if (response.statusCode() / 100 != 2) {
-            throw new IOException(request.method() + " " + request.uri().getPath() + " answered " + response.statusCode() + ": "
+            throw new IOException(request.method() + " " + request.uri().getPath() + " returned HTTP " + response.statusCode() + ": "
                     + body.path("message").asText());
         }
         return body;

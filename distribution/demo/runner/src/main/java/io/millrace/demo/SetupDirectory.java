@@ -23,7 +23,7 @@ record SetupDirectory(Path path) {
     private static final String ON_KAFKA = "kafka-";
 
     /**
-     * Creates it if it is missing.
+     * Creates the directory if it does not exist.
      *
      * @param kafka  the address of the user's Kafka cluster, or null
      * @param server the address of the user's PostgreSQL, or null
@@ -43,7 +43,7 @@ record SetupDirectory(Path path) {
         return new SetupDirectory(owner ? data : Files.createDirectories(data.resolve(setup)));
     }
 
-    /** Earlier releases wrote no owner, so it follows from what they left. Several setups at once own nothing. */
+    /** Earlier releases wrote no owner file, so the owner is inferred from the contents. Mixed contents have none. */
     private static boolean isFreeFor(Path data, String setup) {
         if (Files.notExists(data.resolve("postgres"))) {
             return Files.notExists(data.resolve("etc").resolve("postgres.properties"));

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Nodes in processes of their own, which make one cluster. They can be killed and started again; whoever calls their REST interface asks one that runs. */
+/** A cluster of nodes in separate processes that can be killed and restarted. REST calls go to a running node. */
 final class SeveralNodes implements AutoCloseable {
 
     private static final int READY_SECONDS = 120;
@@ -22,14 +22,14 @@ final class SeveralNodes implements AutoCloseable {
     private final String http;
     private final int step;
     private final PrintStream out;
-    /** Null where one does not run. Changed by one thread. */
+    /** Null for a node that is not running. Modified by one thread only. */
     private final List<Process> processes = new ArrayList<>();
     private final List<String> urls = new ArrayList<>();
     private int kills;
 
     /**
-     * @param listen of the first node; the others have ports behind it
-     * @param http   likewise
+     * @param listen the first node's Kafka address; the other nodes use the following ports
+     * @param http the first node's REST address; the other nodes use the following ports
      */
     SeveralNodes(Path home, Path data, Path etc, String listen, String http, PrintStream out) {
         this.home = home;
@@ -41,7 +41,7 @@ final class SeveralNodes implements AutoCloseable {
         this.out = out;
     }
 
-    /** How far the ports of two nodes are apart, so that none gets one for clients that another one has for REST, or the other way round. */
+    /** Returns the port increment between nodes, chosen so that Kafka ports and REST ports never collide. */
     static int step(int listen, int http) {
         int distance = Math.abs(http - listen);
         return distance < Demo.MOST_NODES ? distance + 1 : 1;
@@ -51,7 +51,7 @@ final class SeveralNodes implements AutoCloseable {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    /** Returns when all are ready. */
+    /** Starts the nodes and returns when all are ready. */
     void start(int count) throws IOException, InterruptedException {
         boolean known = Files.exists(folder(0));
         for (int node = 0; node < count; node++) {
@@ -62,11 +62,11 @@ final class SeveralNodes implements AutoCloseable {
                 awaitReady(node);
             }
         }
-        // Those of a former demo wait for each other.
+        // Nodes from an earlier run need a quorum to become ready, so all must be started first.
         for (int node = 0; known && node < count; node++) {
             awaitReady(node);
         }
-        out.println(count + " nodes, Kafka protocol on " + behind(listen, 0) + " to " + behind(listen, count - 1) + ", REST on " + urls.getFirst() + " and behind it");
+        out.println(count + " nodes, Kafka protocol on " + behind(listen, 0) + " to " + behind(listen, count - 1) + ", REST on " + urls.getFirst() + " and the following ports");
     }
 
     private String behind(String address, int node) {
@@ -90,12 +90,15 @@ final class SeveralNodes implements AutoCloseable {
     private void awaitReady(int node) throws IOException, InterruptedException {
         for (long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS); !isReady(node); ) {
             if (processes.get(node).waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() > end) {
-                throw new IOException("node " + (node + 1) + " does not start: " + Files.readString(output(node)).strip());
+                throw new IOException("node " + (node + 1) + " failed to start: " + Files.readString(output(node)).strip());
             }
         }
     }
 
-    /** {@code kill -9}, of one node after the other, first of that which has the connectors and the job. The one that was killed before starts again. */
+    /**
+     * Restarts the node that was killed last, or else kills the next one with SIGKILL. The first to be killed is the
+     * node that runs the connectors and the job.
+     */
     void killOne() throws IOException {
         for (int node = 0; node < processes.size(); node++) {
             if (processes.get(node) == null) {
@@ -114,7 +117,7 @@ final class SeveralNodes implements AutoCloseable {
         return kills;
     }
 
-    /** Of a node that is ready. */
+    /** Returns the REST URL of a node that is ready. */
     String url() {
         for (int node = 0; node < processes.size(); node++) {
             Process process = processes.get(node);
@@ -137,7 +140,7 @@ final class SeveralNodes implements AutoCloseable {
         return data.resolve("node-" + (node + 1) + ".out");
     }
 
-    /** Stops all, at the same time: none would find enough others to hand over to. */
+    /** Stops all nodes at once, because the last ones would have no quorum left for a leadership transfer. */
     @Override
     public void close() {
         processes.stream().filter(process -> process != null).forEach(Process::destroy);

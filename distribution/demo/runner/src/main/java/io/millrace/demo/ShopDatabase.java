@@ -85,7 +85,7 @@ record ShopDatabase(String url, String user, String password) {
 
     /** The address is not repeated: it holds the password. */
     private static IllegalArgumentException malformed() {
-        return new IllegalArgumentException("what --postgres names is not a PostgreSQL address; give postgresql://user:password@host:port/database, "
+        return new IllegalArgumentException("--postgres is not a valid PostgreSQL URL; use postgresql://user:password@host:port/database, "
                 + "with %40 for @ and %23 for # in the password");
     }
 
@@ -106,7 +106,7 @@ record ShopDatabase(String url, String user, String password) {
                 // PostgreSQL 19 goes over to logical by itself.
                 if (!"logical".equals(level.getString(1)) && !(connection.getMetaData().getDatabaseMajorVersion() >= 19 && "replica".equals(level.getString(1)))) {
                     throw new SQLException("PostgreSQL at " + url + " has wal_level=" + level.getString(1)
-                            + ", which cannot be captured; run ALTER SYSTEM SET wal_level = logical and restart it");
+                            + ", which does not support CDC; run ALTER SYSTEM SET wal_level = logical and restart it");
                 }
             }
             try (ResultSet role = statement.executeQuery(
@@ -114,7 +114,7 @@ record ShopDatabase(String url, String user, String password) {
                             + "quote_ident(rolname) FROM pg_roles WHERE rolname = current_user")) {
                 role.next();
                 if (!role.getBoolean(1)) {
-                    throw new SQLException("user " + user + " of " + url + " may not replicate; run ALTER ROLE " + role.getString(2) + " REPLICATION");
+                    throw new SQLException("user " + user + " of " + url + " lacks the REPLICATION privilege; run ALTER ROLE " + role.getString(2) + " REPLICATION");
                 }
             }
             List<String> made = new ArrayList<>();
@@ -181,7 +181,7 @@ record ShopDatabase(String url, String user, String password) {
             return true;
         } catch (SQLException e) {
             throw new SQLException("the table " + table + " at " + url + " is not the demo's (" + e.getMessage().lines().findFirst().orElse("")
-                    + "); give --postgres an empty database", e);
+                    + "); use an empty database for --postgres", e);
         }
     }
 
