@@ -75,8 +75,8 @@ final class TopicInput extends InputPartition {
         headers = new RecordHeaders(record.headers());
         deserializationFailed = true;
         try {
-            key = Nodes.key(source, topic(), headers, rawKey);
-            value = Nodes.value(source, topic(), headers, rawValue);
+            key = Nodes.deserializeKey(source, topic(), headers, rawKey);
+            value = Nodes.deserializeValue(source, topic(), headers, rawValue);
         } catch (Exception e) {
             // Throws unless the exception handler skips the record.
             RecordDeserializer.handleDeserializationFailure(config.deserializationExceptionHandler, task.context(), e, toConsumerRecord(record, rawKey, rawValue), LOG, droppedRecordsSensor,

@@ -87,7 +87,7 @@ public final class TopologyFlow implements Flow {
             written.retainAll(repartition);
             Set<String> changelogs = new HashSet<>(topics.stateChangelogTopics.keySet());
             changelogs.removeAll(topics.sourceTopics);
-            nodeGroupIds.add(Nodes.number(part));
+            nodeGroupIds.add(Nodes.nodeGroupId(part));
             parts.add(new Part(topics.sourceTopics, changelogs, written));
         });
     }

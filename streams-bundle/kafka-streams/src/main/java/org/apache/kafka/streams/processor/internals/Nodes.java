@@ -13,11 +13,11 @@ public final class Nodes {
 
     private Nodes() {}
 
-    public static Object key(SourceNode<?, ?> source, String topic, Headers headers, byte[] key) {
+    public static Object deserializeKey(SourceNode<?, ?> source, String topic, Headers headers, byte[] key) {
         return source.deserializeKey(topic, headers, key);
     }
 
-    public static Object value(SourceNode<?, ?> source, String topic, Headers headers, byte[] value) {
+    public static Object deserializeValue(SourceNode<?, ?> source, String topic, Headers headers, byte[] value) {
         return source.deserializeValue(topic, headers, value);
     }
 
@@ -42,7 +42,7 @@ public final class Nodes {
     }
 
     /** Returns the id of a sub-topology. */
-    public static int number(TopologyMetadata.Subtopology part) {
+    public static int nodeGroupId(TopologyMetadata.Subtopology part) {
         return part.nodeGroupId;
     }
 
@@ -60,7 +60,7 @@ public final class Nodes {
         return new PunctuationSchedule(node, start, interval, punctuator);
     }
 
-    public static boolean punctuate(PunctuationQueue due, long time, PunctuationType type, ProcessorNodePunctuator punctuator) {
-        return due.maybePunctuate(time, type, punctuator);
+    public static boolean punctuate(PunctuationQueue queue, long time, PunctuationType type, ProcessorNodePunctuator punctuator) {
+        return queue.maybePunctuate(time, type, punctuator);
     }
 }
