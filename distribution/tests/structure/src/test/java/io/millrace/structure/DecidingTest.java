@@ -65,7 +65,7 @@ class DecidingTest {
         "io.millrace.streams.checkpoint.CheckpointRecords",
         "io.millrace.streams.job.CommitPace",
         "io.millrace.streams.job.RestartBudget",
-        "io.millrace.streams.place.Places",
+        "io.millrace.streams.shard.ShardAssignor",
         "io.millrace.streams.plan.PlanBuilder",
         "io.millrace.streams.task.PlannedTask"})
     void whatDecidesHasNoThreadsClocksSocketsOrFiles(String root) {

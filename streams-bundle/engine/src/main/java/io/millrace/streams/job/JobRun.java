@@ -6,7 +6,7 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.streams.checkpoint.UnfitStateException;
 import io.millrace.streams.flow.AnotherLifeException;
 import io.millrace.streams.flow.Flow;
-import io.millrace.streams.place.Shard;
+import io.millrace.streams.shard.Shard;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -14,7 +14,7 @@ import io.millrace.streams.flow.InternalTopic;
 import io.millrace.streams.flow.Kept;
 import io.millrace.streams.flow.Layout;
 import io.millrace.streams.flow.Part;
-import io.millrace.streams.place.Shard;
+import io.millrace.streams.shard.Shard;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.millrace.api.plugin.PluginScope;
 import io.millrace.streams.StreamJob;
 import io.millrace.streams.flow.Flow;
 import io.millrace.streams.flow.FlowProgram;
-import io.millrace.streams.place.Shard;
+import io.millrace.streams.shard.Shard;
 import io.millrace.streams.plan.PlanBuilder;
 import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package io.millrace.streams.job;
 
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
-import io.millrace.streams.place.ShardAssignor.Demand;
-import io.millrace.streams.place.ShardAssignor;
-import io.millrace.streams.place.Shard;
+import io.millrace.streams.shard.ShardAssignor.Demand;
+import io.millrace.streams.shard.ShardAssignor;
+import io.millrace.streams.shard.Shard;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;

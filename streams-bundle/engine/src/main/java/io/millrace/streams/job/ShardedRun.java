@@ -3,7 +3,7 @@ package io.millrace.streams.job;
 import io.millrace.api.http.HttpError;
 import io.millrace.api.log.LocalLogs;
 import io.millrace.streams.flow.Flow;
-import io.millrace.streams.place.Shard;
+import io.millrace.streams.shard.Shard;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

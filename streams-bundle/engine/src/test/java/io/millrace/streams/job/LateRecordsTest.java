@@ -14,7 +14,7 @@ import io.millrace.streams.Produced;
 import io.millrace.streams.StreamsBuilder;
 import io.millrace.streams.TimeWindows;
 import io.millrace.streams.append.RunningBroker;
-import io.millrace.streams.place.Shard;
+import io.millrace.streams.shard.Shard;
 import io.millrace.streams.plan.PlanBuilder;
 import java.nio.file.Path;
 import java.time.Duration;

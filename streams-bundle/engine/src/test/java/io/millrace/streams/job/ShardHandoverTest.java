@@ -9,7 +9,7 @@ import io.millrace.streams.LambdaJob;
 import io.millrace.streams.Materialized;
 import io.millrace.streams.Produced;
 import io.millrace.streams.append.RunningBroker;
-import io.millrace.streams.place.Shard;
+import io.millrace.streams.shard.Shard;
 import io.millrace.streams.plan.PlanBuilder;
 import java.nio.file.Path;
 import java.time.Duration;

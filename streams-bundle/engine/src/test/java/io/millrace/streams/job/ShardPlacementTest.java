@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.api.cluster.Cluster;
 import io.millrace.api.cluster.ClusterNode;
 import io.millrace.streams.job.ShardPlacement.Mode;
-import io.millrace.streams.place.Shard;
+import io.millrace.streams.shard.Shard;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
-package io.millrace.streams.place;
+package io.millrace.streams.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.streams.place.ShardAssignor.Demand;
+import io.millrace.streams.shard.ShardAssignor.Demand;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,2 +1,2 @@
 /** Splits jobs into shards and assigns the shards to nodes. Uses no threads, clocks or sockets. */
-package io.millrace.streams.place;
+package io.millrace.streams.shard;

@@ -1,4 +1,4 @@
-package io.millrace.streams.place;
+package io.millrace.streams.shard;
 
 import java.util.ArrayList;
 import java.util.Collections;

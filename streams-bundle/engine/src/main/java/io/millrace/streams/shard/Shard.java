@@ -1,4 +1,4 @@
-package io.millrace.streams.place;
+package io.millrace.streams.shard;
 
 /**
  * The unit of a job that is assigned to a node: all tasks whose partition modulo {@code count} equals {@code number}.
