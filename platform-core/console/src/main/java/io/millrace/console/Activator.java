@@ -14,7 +14,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 
-/** Says where the console is; what is behind it is made when somebody comes. */
+/** Registers the console's HTTP resources. Each is created on its first request. */
 public final class Activator implements BundleActivator {
 
     private final LazyResource page = new LazyResource(Set.of("console"), Set.of(""));
@@ -52,7 +52,7 @@ public final class Activator implements BundleActivator {
     public void stop(BundleContext bundleContext) throws Exception {
         synchronized (this) {
             if (brokers != null) {
-                // Whoever still asks is told that the broker stops, rather than that a client is closed.
+                // Requests in flight then report that the broker is stopping, instead of a closed client.
                 brokers.close();
             }
         }

@@ -6,7 +6,7 @@ import io.millrace.api.http.HttpResource;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** Stands for a resource that is made for its first request, so that one that nobody asks for costs no start time and no memory. Thread-safe. */
+/** Creates a resource on its first request, so an unused one costs no startup time or memory. Thread-safe. */
 final class LazyResource implements HttpResource, AutoCloseable {
 
     private final Set<String> paths;

@@ -20,23 +20,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has one resource for each who asks, with Kafka clients that work as him: so the broker decides what he sees and does, and nothing that is kept for one is told
- * another. Thread-safe.
+ * Keeps a separate resource for each caller, with Kafka clients that act as that caller. The broker therefore
+ * authorizes every operation, and nothing cached for one caller reaches another. Thread-safe.
  */
 final class PerCallerResource implements HttpResource, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PerCallerResource.class);
-    /** Where nobody has to log in. */
+    /** The principal on an unsecured node. */
     private static final String PLATFORM = "Platform:console";
     private static final String ANONYMOUS = "User:ANONYMOUS";
-    /** What the audit log says in place of an address, for clients that a user's machines share. */
+    /** The host that the audit log shows for clients that all of a user's machines share. */
     private static final String ANY_ADDRESS = "HTTP";
-    /** Each has some connections and threads. */
+    /** Each caller holds several connections and threads. */
     private static final int MAX_CALLERS = 50;
-    /** Longer than consumers of HTTP clients live without a request. */
+    /** Longer than the idle timeout of a REST proxy consumer. */
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** Of one caller. Its fields are guarded by the outer monitor. */
+    /** One caller's resource and clients. The outer monitor guards the fields. */
     private static final class CallerState {
         private final HttpResource resource;
         private final KafkaClients clients;
@@ -58,7 +58,7 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
                     closeable.close();
                 }
             } catch (Exception e) {
-                LOG.warn("what an HTTP client had open does not close: {}", e.toString());
+                LOG.warn("cannot close the resources of an HTTP client: {}", e.toString());
             } finally {
                 clients.close();
             }
@@ -70,14 +70,14 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
     private final Function<KafkaClients, HttpResource> factory;
     private final Supplier<Access> access;
     private final boolean sharesClients;
-    /** By identity, the one that asked longest ago first. Guarded by the monitor. */
+    /** By identity, least recently used first. Guarded by the monitor. */
     private final Map<String, CallerState> callers = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
-     * @param access        gives null if there is no built-in broker
-     * @param sharesClients whether a user has the same clients at all addresses, as long as no ACL tells those apart: an
-     *                      application may run on many machines, and continue with a consumer on another one
-     * @param clients       makes those of an {@link Identity#login}
+     * @param access        returns null if there is no built-in broker
+     * @param sharesClients whether a user's addresses share clients unless an ACL distinguishes them, so that an
+     *                      application on several machines can continue a consumer from another machine
+     * @param clients       creates the clients for an {@link Identity#login}
      */
     PerCallerResource(Set<String> paths, Supplier<Access> access, boolean sharesClients, Function<String, KafkaClients> clients,
             Function<KafkaClients, HttpResource> factory) {
@@ -97,7 +97,7 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
     public HttpAnswer handle(HttpCall call) throws Exception {
         String caller = call.caller().orElse(PLATFORM);
         if (caller.equals(ANONYMOUS)) {
-            throw new HttpError(401, "log in: send a name and password (HTTP Basic)");
+            throw new HttpError(401, "authentication is required; send a user name and password (HTTP Basic)");
         }
         CallerState state = acquire(identity(caller, call).login());
         try {
@@ -113,7 +113,7 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
         }
     }
 
-    /** ACL hosts and the audit log are about the caller's address, not that of the clients in this process. */
+    /** ACL hosts and the audit log need the caller's address, not that of the in-process clients. */
     private Identity identity(String caller, HttpCall call) {
         Access acls = access.get();
         if (call.caller().isEmpty() || acls == null) {
@@ -128,7 +128,7 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
         if (state == null) {
             closeIdle(0, callers.size() - MAX_CALLERS + 1);
             if (callers.size() >= MAX_CALLERS) {
-                throw new HttpError(503, MAX_CALLERS + " users ask at the same time; try again in a moment");
+                throw new HttpError(503, "the limit of " + MAX_CALLERS + " concurrent users is reached; try again in a moment");
             }
             KafkaClients callerClients = clients.apply(caller);
             state = new CallerState(factory.apply(callerClients), callerClients);
@@ -147,7 +147,7 @@ final class PerCallerResource implements HttpResource, AutoCloseable {
                 idle.add(state);
             }
         }
-        // Consumers say good-bye to their groups, which takes a while.
+        // Closing a consumer is slow, because it leaves its group.
         idle.forEach(state -> Thread.ofVirtual().name("http-client-closing").start(state::close));
     }
 

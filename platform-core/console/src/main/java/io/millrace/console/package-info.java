@@ -1,2 +1,2 @@
-/** The web console and records over HTTP, of which nothing is loaded before the first request. */
+/** The web console and the REST proxy. Neither is loaded before its first request. */
 package io.millrace.console;

@@ -24,12 +24,15 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** One administrator, one producer and a few readers for all requests of somebody; they are made anew when the broker is another one. Thread-safe. */
+/**
+ * One caller's admin client, producers and consumer pool. They are recreated when the broker's address changes.
+ * Thread-safe.
+ */
 public final class KafkaClients implements AutoCloseable {
 
     private static final ClassLoader KAFKA = Producer.class.getClassLoader();
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
-    /** Kept between requests; more are made if more ask at once. */
+    /** The consumers pooled between requests. Concurrent requests create more. */
     private static final int MAX_IDLE_CONSUMERS = 2;
     private static final int MAX_REQUEST_BYTES = 64 << 20;
 
@@ -43,20 +46,20 @@ public final class KafkaClients implements AutoCloseable {
     private Producer<byte[], byte[]> unbatchedProducer;
 
     /**
-     * @param brokers   gives null while there is none
-     * @param principal as whom they work, as access rules have it
+     * @param brokers   returns null while there is no broker
+     * @param principal the principal that the clients act as
      */
     public KafkaClients(Supplier<Broker> brokers, String principal) {
         this.brokers = brokers;
         this.principal = principal;
     }
 
-    /** As whom they work: an {@link io.millrace.api.broker.Identity#login}. */
+    /** Returns the principal that the clients act as, an {@link io.millrace.api.broker.Identity#login}. */
     public String principal() {
         return principal;
     }
 
-    /** @throws HttpError as long as it does not accept connections */
+    /** @throws HttpError while the broker does not accept connections */
     public Broker broker() {
         Broker broker = brokers.get();
         if (broker == null) {
@@ -81,7 +84,11 @@ public final class KafkaClients implements AutoCloseable {
         return producer;
     }
 
-    /** Sends a record in a batch of its own, and waits for the result. @throws org.apache.kafka.common.KafkaException if it is not written */
+    /**
+     * Sends a record in its own batch and waits for the result.
+     *
+     * @throws org.apache.kafka.common.KafkaException if the write fails
+     */
     public RecordMetadata sendUnbatched(ProducerRecord<byte[], byte[]> record) throws InterruptedException {
         unbatchedSend.acquire();
         try {
@@ -107,8 +114,8 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /**
-     * Call while no request uses them. A producer whose user may write to no topic asks for a producer id again and again
-     * without a pause, so one that has never sent a record is not kept.
+     * Closes the producers that have never sent a record: if the user may not write to any topic, the producer retries
+     * InitProducerId without backoff. Call only while no request uses the producers.
      */
     public synchronized void dropUnusedProducers() {
         producer = closeIfUnused(producer);
@@ -129,7 +136,7 @@ public final class KafkaClients implements AutoCloseable {
         return PlatformTopics.of(broker());
     }
 
-    /** A consumer of the caller's own, who closes it. */
+    /** Creates a consumer, which the caller must close. */
     public Consumer<byte[], byte[]> consumer(String clientId, Map<String, ?> overrides) {
         broker();
         Map<String, Object> settings = settings(clientId, overrides);
@@ -140,7 +147,7 @@ public final class KafkaClients implements AutoCloseable {
         T run(Consumer<byte[], byte[]> consumer) throws Exception;
     }
 
-    /** Lends a consumer that is in no group, reads what is committed only, and may be assigned at will. */
+    /** Lends a pooled {@code read_committed} consumer that has no group and may be assigned freely. */
     public <T> T read(ConsumerTask<T> task) throws Exception {
         String borrowedAddress;
         Consumer<byte[], byte[]> consumer;
@@ -170,7 +177,7 @@ public final class KafkaClients implements AutoCloseable {
         return idleConsumers.size() < MAX_IDLE_CONSUMERS && borrowedAddress.equals(address) && idleConsumers.add(consumer);
     }
 
-    /** The result, or the client's own exception. */
+    /** Waits for the result, and rethrows the client's exception unwrapped. */
     public static <T> T await(Future<T> future) throws InterruptedException {
         try {
             return future.get();
@@ -182,7 +189,7 @@ public final class KafkaClients implements AutoCloseable {
         }
     }
 
-    /** After a restart the broker has another address for those in its process. */
+    /** Closes the clients if the broker's in-process address has changed, as it does after a restart. */
     private void resetIfAddressChanged() {
         String current = broker().bootstrapServers();
         if (!current.equals(address)) {
@@ -201,7 +208,7 @@ public final class KafkaClients implements AutoCloseable {
         return settings;
     }
 
-    /** Clients look classes up by name, and their threads keep the loader that they are born with. */
+    /** Sets the context class loader: clients load classes by name, and their threads inherit the loader. */
     private static <T> T create(Supplier<T> factory) {
         try (var _ = PluginScope.of(KAFKA)) {
             return factory.get();

@@ -1,2 +1,2 @@
-/** Clients of the node's own broker, made when they are needed. */
+/** Kafka clients for the node's broker, created on demand. */
 package io.millrace.console.client;

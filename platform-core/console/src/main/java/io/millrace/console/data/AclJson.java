@@ -16,10 +16,13 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** An ACL as JSON, with the field names of Confluent's REST API. Every field is required, so that no request is taken for a filter that matches many. */
+/**
+ * An ACL as JSON, with the field names of Confluent's REST API. Every field is required, so that a request never
+ * becomes a filter that matches many ACLs.
+ */
 final class AclJson {
 
-    /** Constants of Kafka's enums that no ACL has. */
+    /** The constants of Kafka's enums that are valid only in filters. */
     private static final Set<String> FILTER_ONLY = Set.of("UNKNOWN", "ANY", "MATCH");
     private static final Pattern TOPIC_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
@@ -31,7 +34,7 @@ final class AclJson {
                 .put("pattern_type", acl.pattern().patternType().name()).put("resource_name", acl.pattern().name());
     }
 
-    /** Any ACL that a broker may have stored. */
+    /** Parses any ACL that a broker may have stored. */
     static AclBinding parse(JsonNode json) {
         Fields.rejectUnknown(json, "principal", "host", "permission", "operation", "resource_type", "pattern_type", "resource_name");
         return new AclBinding(
@@ -47,8 +50,8 @@ final class AclJson {
         ResourcePattern pattern = acl.pattern();
         boolean isWildcard = pattern.patternType() == PatternType.LITERAL && pattern.name().equals(ResourcePattern.WILDCARD_RESOURCE);
         if (pattern.resourceType() == ResourceType.TOPIC && !isWildcard && !TOPIC_NAME.matcher(pattern.name()).matches()) {
-            throw new HttpError(422, "no topic can match '" + pattern.name() + "': give one name, a prefix without * and the pattern type Prefixed,"
-                    + " or * and the pattern type Literal for all topics");
+            throw new HttpError(422, "no topic can match '" + pattern.name() + "': use a topic name, a prefix without * with the pattern type Prefixed,"
+                    + " or * with the pattern type Literal for all topics");
         }
         return acl;
     }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
-/** Lists, creates and deletes ACLs with the caller's admin client, so the broker decides who may. Thread-safe. */
+/** Lists, creates and deletes ACLs with the caller's admin client, so the broker authorizes the calls. Thread-safe. */
 final class Acls {
 
     private static final Comparator<AclBinding> ORDER = Comparator.comparing((AclBinding acl) -> acl.entry().principal())
@@ -27,7 +27,10 @@ final class Acls {
         this.clients = clients;
     }
 
-    /** {@code state} is enabled, disabled if there is no authorizer, or forbidden if an external cluster does not show its ACLs to the node. */
+    /**
+     * Lists the ACLs. {@code state} is {@code enabled}, {@code disabled} if there is no authorizer, or
+     * {@code forbidden} if an external cluster does not let the node describe its ACLs.
+     */
     ObjectNode all() throws InterruptedException {
         boolean isExternal = clients.broker().isForeign();
         ObjectNode response = Json.object().put("external", isExternal);
@@ -45,7 +48,7 @@ final class Acls {
         }
     }
 
-    /** @param request acls: a list; nothing is created if one of them is malformed */
+    /** @param request has the list {@code acls}; nothing is created if an entry is malformed */
     ObjectNode create(ObjectNode request) throws InterruptedException {
         requireCallersClient();
         Fields.rejectUnknown(request, "acls");
@@ -57,7 +60,7 @@ final class Acls {
         return PageData.done();
     }
 
-    /** Deletes the one ACL whose fields are the parameters. */
+    /** Deletes the ACL whose fields equal the query parameters. */
     ObjectNode delete(HttpCall call) throws InterruptedException {
         requireCallersClient();
         ObjectNode fields = Json.object();
@@ -69,12 +72,12 @@ final class Acls {
         });
         AclBinding acl = AclJson.parse(fields);
         if (KafkaClients.await(clients.admin().deleteAcls(List.of(acl.toFilter())).all()).isEmpty()) {
-            throw new HttpError(404, "there is no ACL " + acl);
+            throw new HttpError(404, "ACL " + acl + " does not exist");
         }
         return PageData.done();
     }
 
-    /** On an external cluster all callers share the node's credentials, and none of them may grant rights with those. */
+    /** On an external cluster all callers share the node's credentials, which they must not use to change ACLs. */
     private void requireCallersClient() {
         if (clients.broker().isForeign()) {
             throw new HttpError(403, "the ACLs of an external Kafka cluster are read-only here, because the node would change them with its own credentials;"

@@ -10,8 +10,8 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
 /**
- * What one caller may do with converters. They run with the node's own rights and with the credentials of connectors,
- * and the broker never sees those calls, so they are authorized here. Thread-safe.
+ * Authorizes one caller's use of converters. Converters run with the node's privileges and the connectors'
+ * credentials, and the broker never sees those calls, so they are checked here. Thread-safe.
  */
 record ConverterAuthorizer(BundleContext context, Identity caller) {
 
@@ -22,16 +22,16 @@ record ConverterAuthorizer(BundleContext context, Identity caller) {
     void checkTopic(String operation, String topic) {
         if (!allows(new Wish(operation, "TOPIC", topic), "use a converter")) {
             throw new HttpError(403, caller.principal() + " may not use converters on topic " + topic
-                    + "; that takes the right " + (operation.equals("READ") ? "Read" : "Write") + " on the topic");
+                    + "; it requires the " + (operation.equals("READ") ? "Read" : "Write") + " permission on the topic");
         }
     }
 
-    /** Settings reach the node's files, environment and network as those of a connector do, and take the same right. */
+    /** Like connector settings, these reach the node's files, environment and network, so they need the same ACL. */
     void checkSettings(Map<String, String> settings) {
         if (!BOOLEANS.containsAll(settings.values())
                 && !allows(Wish.ofCluster("ALTER_CONFIGS"), "configure a converter")) {
             throw new HttpError(403, caller.principal() + " may not give a converter settings other than true and"
-                    + " false; that takes the right AlterConfigs on the cluster. Without settings, the converter has"
+                    + " false; it requires the AlterConfigs permission on the cluster. Without settings, the converter uses"
                     + " those of a connector or of the node");
         }
     }
@@ -39,7 +39,7 @@ record ConverterAuthorizer(BundleContext context, Identity caller) {
     private boolean allows(Wish action, String request) {
         ServiceReference<Access> reference = context.getServiceReference(Access.class);
         Access access = reference == null ? null : context.getService(reference);
-        // Only users who logged in have a host. On a foreign Kafka cluster there are none.
+        // Only authenticated users have a host, and an external Kafka cluster has none.
         return access == null ? caller.host().isEmpty() : access.allows(caller.principal(), caller.host(), action, request);
     }
 }

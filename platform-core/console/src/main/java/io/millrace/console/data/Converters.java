@@ -29,12 +29,18 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
 /**
- * What plugins' converters make of keys and values. A request may have {@code key} and {@code value} in its body, each with the {@code name} of a converter, empty for
- * none, and {@code settings} if nobody uses it; what is not there is read as the topic's connectors read it. Thread-safe.
+ * Reads and writes keys and values with the plugins' converters. A request body may select converters in {@code key}
+ * and {@code value}, each with a {@code name} (empty for none) and, for a converter that no connector uses,
+ * {@code settings}. The default is the converter of the topic's connectors. Thread-safe.
  */
 final class Converters {
 
-    /** By what keys or values are read; {@code readings} has one for each record, null where there is nothing to read, or is empty if all stay as they are. */
+    /**
+     * The converted keys or values of a list of records.
+     *
+     * @param converterInfo describes the converter; null if there is none
+     * @param readings      one per record, null for a null key or value; empty if nothing was converted
+     */
     record Column(ObjectNode converterInfo, List<Reading> readings) {
 
         Reading of(int record) {
@@ -84,7 +90,7 @@ final class Converters {
         return new Content(bytes(record, part), headers);
     }
 
-    /** One that cannot read leaves things as they are, and {@code about} says why. */
+    /** If the converter is unusable, nothing is converted and {@code converterInfo} has the reason. */
     Column read(String topic, Part part, JsonNode selections, List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException {
         RecordConverters converters = service().orElse(null);
         Choice choice = converters == null ? null : choice(converters, topic, part, selection(selections, part)).orElse(null);
@@ -107,9 +113,9 @@ final class Converters {
     }
 
     /**
-     * The same for records that a client has read itself.
+     * Converts records that a client has consumed itself.
      *
-     * @param request records with {@code key}, {@code value} and {@code headers} in base64, each of them null or missing where it is not to be read
+     * @param request has records with {@code key}, {@code value} and {@code headers} in base64; each is optional
      */
     ObjectNode read(String topic, ObjectNode request) throws IOException, InterruptedException {
         authorizer.checkTopic("READ", topic);
@@ -149,10 +155,10 @@ final class Converters {
     }
 
     /**
-     * Bytes, and headers that belong to them.
+     * Serializes one key or value, and returns its bytes and the headers that the converter adds.
      *
-     * @param json of the form in which records are shown
-     * @param recentRecords records of the topic, the newest first; the first of them has the schema
+     * @param json          in the format that the console displays
+     * @param recentRecords records of the topic, newest first; the first one supplies the schema
      */
     ObjectNode write(String topic, Part part, JsonNode selections, String json, List<ConsumerRecord<byte[], byte[]>> recentRecords) throws InterruptedException {
         Writing written = serialize(topic, part, selections, List.of(json), recentRecords).getFirst();
@@ -166,9 +172,9 @@ final class Converters {
 
     private List<Writing> serialize(String topic, Part part, JsonNode selections, List<String> json, List<ConsumerRecord<byte[], byte[]>> recentRecords) throws InterruptedException {
         authorizer.checkTopic("WRITE", topic);
-        RecordConverters converters = service().orElseThrow(() -> new HttpError(503, "connectors are starting or stopping, and converters with them; try again in a moment"));
-        Choice choice = choice(converters, topic, part, selection(selections, part)).orElseThrow(() -> new HttpError(422, "there is no converter for " + topic + ": no connector of it has a "
-                + name(part) + ".converter that a plugin brings, nor has the node"));
+        RecordConverters converters = service().orElseThrow(() -> new HttpError(503, "converters are unavailable while the Connect runtime starts or stops; try again in a moment"));
+        Choice choice = choice(converters, topic, part, selection(selections, part)).orElseThrow(() -> new HttpError(422, "there is no converter for " + topic + ": neither its connectors nor the node have a "
+                + name(part) + ".converter from a plugin"));
         Content template = recentRecords.stream().filter(record -> bytes(record, part) != null).findFirst().map(record -> content(record, part)).orElse(null);
         try {
             return converters.write(topic, part, choice, json.stream().map(item -> item.getBytes(StandardCharsets.UTF_8)).toList(), template);
@@ -182,9 +188,9 @@ final class Converters {
     }
 
     /**
-     * The same for several records, up to the first that cannot be written, which has a {@code problem}.
+     * Serializes several records. Stops at the first that fails, which gets a {@code problem} field.
      *
-     * @param request records with {@code key} and {@code value}, each of them null or missing where it is not to be written
+     * @param request has records with {@code key} and {@code value}; each is optional
      */
     ObjectNode write(String topic, ObjectNode request, List<ConsumerRecord<byte[], byte[]>> recentRecords) throws InterruptedException {
         JsonNode records = request.path("records");

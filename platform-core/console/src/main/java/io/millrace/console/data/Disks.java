@@ -13,26 +13,26 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.ApiException;
 
-/** The log folders of all nodes, and what the topics take there. Thread-safe. */
+/** The log directories of all nodes, and the disk usage of each topic. Thread-safe. */
 final class Disks {
 
     private static final long CACHE_TTL_NANOS = 3_000_000_000L;
-    /** A node that does not answer must not hold up the list of topics for long. */
+    /** An unresponsive node must not delay the topic list for long. */
     private static final int TIMEOUT_MS = 5_000;
 
     /**
-     * @param topics     bytes of all replicas, by topic
-     * @param isComplete whether every node has answered
+     * @param topics     the total bytes of all replicas, by topic
+     * @param isComplete whether every node responded
      */
     record Usage(List<Disk> disks, Map<String, Long> topics, boolean isComplete) {
 
-        /** Null if it is not known. */
+        /** Returns null if the size is unknown. */
         Long bytesOf(String topic) {
             return isComplete ? topics.getOrDefault(topic, 0L) : null;
         }
     }
 
-    /** @param total -1 if it is not known, as {@code free} */
+    /** @param total -1 if unknown, as is {@code free} */
     record Disk(int node, String path, long total, long free, String error) {}
 
     private final KafkaClients clients;
@@ -74,7 +74,7 @@ final class Disks {
         return new Usage(disks, topics, isComplete);
     }
 
-    /** Topics are listed also for a user who may not see the disks, and on a service that does not report them. */
+    /** The topic list must still work if the user may not describe log directories, or the cluster cannot. */
     private static boolean succeeds(KafkaFuture<?> response) throws InterruptedException {
         try {
             KafkaClients.await(response);

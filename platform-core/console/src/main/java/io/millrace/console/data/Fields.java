@@ -6,12 +6,12 @@ import io.millrace.console.route.Json;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks of request bodies. */
+/** Validates request bodies. */
 final class Fields {
 
     private Fields() {}
 
-    /** @throws HttpError naming the first field that is not one of these */
+    /** @throws HttpError naming the first unknown field */
     static void rejectUnknown(JsonNode object, String... known) {
         for (var field : object.properties()) {
             if (!List.of(known).contains(field.getKey())) {
@@ -20,7 +20,7 @@ final class Fields {
         }
     }
 
-    /** Empty if it is missing or null. */
+    /** Returns empty if the field is missing or null. */
     static Optional<Integer> number(JsonNode object, String field, int max) {
         if (!object.hasNonNull(field)) {
             return Optional.empty();

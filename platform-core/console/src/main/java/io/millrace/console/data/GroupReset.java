@@ -18,7 +18,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Sets where a group that nobody is in goes on to read, and deletes groups. */
+/** Resets the offsets of an empty consumer group, and deletes groups. */
 final class GroupReset {
 
     private final KafkaClients clients;
@@ -32,7 +32,7 @@ final class GroupReset {
         return PageData.done();
     }
 
-    /** @param request topic or topics, to (earliest, latest, offset or time), value, and preview: whether only to tell what it would do */
+    /** @param request topic or topics, to (earliest, latest, offset or time), value, and preview for a dry run */
     ObjectNode apply(String group, ObjectNode request) throws InterruptedException {
         Admin admin = clients.admin();
         List<TopicPartition> partitions = new ArrayList<>();
@@ -65,7 +65,7 @@ final class GroupReset {
         Set<String> topics = new TreeSet<>();
         request.path("topics").forEach(topic -> topics.add(topic.asText()));
         if (topics.isEmpty()) {
-            throw new HttpError(422, "topics must name at least one");
+            throw new HttpError(422, "topics must contain at least one topic");
         }
         return topics;
     }
@@ -84,7 +84,7 @@ final class GroupReset {
             }
             case "time" -> {
                 Map<TopicPartition, Long> found = Topics.offsets(admin, partitions, OffsetSpec.forTimestamp(Json.number(request, "value")));
-                // Where no record is that young, there is only what comes.
+                // A partition with no record at or after that time is reset to its end offset.
                 found.replaceAll((partition, offset) -> offset < 0 ? latest.getOrDefault(partition, 0L) : offset);
                 yield found;
             }

@@ -25,8 +25,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Groups and their lag. A cluster also has groups that are not consumer groups, such as those of Connect workers; those are listed with what is known of them.
- * What is not known is null, never 0. Thread-safe.
+ * Consumer groups and their lag. Other kinds of group, such as those of Connect workers, are listed with the fields
+ * that are known. An unknown value is null, never 0. Thread-safe.
  */
 final class Groups {
 
@@ -58,7 +58,7 @@ final class Groups {
             ObjectNode byTopic = json.putObject("topics");
             lags.forEach(byTopic::put);
             if (description != null) {
-                // A member reads, though nothing is committed yet.
+                // Include the topics that are assigned but have no committed offset yet.
                 description.members().stream().flatMap(member -> member.assignment().topicPartitions().stream()).map(TopicPartition::topic)
                         .filter(topic -> !lags.containsKey(topic)).forEach(byTopic::putNull);
             }
@@ -85,7 +85,7 @@ final class Groups {
         return lags;
     }
 
-    /** Without those that cannot be described. */
+    /** Omits the groups that cannot be described. */
     private static Map<String, ConsumerGroupDescription> describe(Admin admin, List<String> groups) throws InterruptedException {
         Map<String, ConsumerGroupDescription> described = new HashMap<>();
         for (var group : admin.describeConsumerGroups(groups).describedGroups().entrySet()) {
@@ -103,7 +103,7 @@ final class Groups {
         return described;
     }
 
-    /** Without the groups whose offsets cannot be read. */
+    /** Omits the groups whose offsets cannot be read. */
     private static Map<String, Map<TopicPartition, OffsetAndMetadata>> committed(Admin admin, Collection<String> groups) throws InterruptedException {
         if (groups.isEmpty()) {
             return Map.of();
@@ -138,9 +138,9 @@ final class Groups {
         } catch (AuthorizationException | RetriableException e) {
             throw e;
         } catch (RuntimeException _) {
-            // It is no consumer group, or has an assignment that the client cannot parse.
+            // It is not a consumer group, or has an assignment that the client cannot parse.
             summary(response, KafkaClients.await(admin.listGroups().valid()).stream().filter(group -> group.groupId().equals(id)).findFirst()
-                    .orElseThrow(() -> new HttpError(404, "there is no group " + id))).putNull("members");
+                    .orElseThrow(() -> new HttpError(404, "group " + id + " does not exist"))).putNull("members");
         }
         Map<TopicPartition, OffsetAndMetadata> committed = committed(admin, List.of(id)).getOrDefault(id, Map.of());
         Topics.Snapshot snapshot = topics.snapshot(committed.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));

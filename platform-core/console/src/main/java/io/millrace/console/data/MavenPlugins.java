@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
-/** Installs and updates plugins that a Maven repository has, found with the settings of the user who runs the node. */
+/** Installs and updates plugins from a Maven repository, using the Maven settings of the node's OS user. */
 final class MavenPlugins {
 
     private static final String RESOLVER = "io.millrace.maven.MavenFiles";
@@ -32,14 +32,14 @@ final class MavenPlugins {
     private final Path library;
     private final Path workDirectory;
 
-    /** @param library folder with the resolver and what it needs, which are loaded for the time of a call */
+    /** @param library the directory of the resolver and its dependencies, which are loaded only during a call */
     MavenPlugins(BundleContext context, Path library, Path workDirectory) {
         this.context = context;
         this.library = library;
         this.workDirectory = workDirectory;
     }
 
-    /** @param request coordinates, and name if it is an update of that plugin */
+    /** @param request has {@code coordinates}, and {@code name} to update an existing plugin */
     ObjectNode install(ObjectNode request) throws IOException {
         String text = Json.text(request, "coordinates").strip();
         var coordinates = COORDINATES.matcher(text);
@@ -64,7 +64,7 @@ final class MavenPlugins {
         }
     }
 
-    /** @return the one file, or a folder of all that it needs */
+    /** @return the artifact's file, or a directory with the artifact and its dependencies */
     private Path fetch(String coordinates, Path directory) throws IOException {
         List<Path> files;
         try (URLClassLoader loader = new URLClassLoader(jars(), ClassLoader.getPlatformClassLoader()); var _ = PluginScope.of(loader)) {

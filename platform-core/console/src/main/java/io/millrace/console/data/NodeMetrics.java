@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.util.Set;
 
-/** The few figures of this node that one looks at first. */
+/** The headline metrics of this node. */
 final class NodeMetrics {
 
     private static final String TOPICS = "kafka_server_brokertopicmetrics_";

@@ -22,7 +22,7 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.osgi.framework.BundleContext;
 
-/** {@code /console/data}: for the page alone, and changed with it. */
+/** {@code /console/data}: the web console's private API, which changes together with the console. */
 public final class PageData implements HttpResource {
 
     private static final String TOPIC = "/console/data/topics/*";
@@ -56,7 +56,7 @@ public final class PageData implements HttpResource {
                 .on("GET", TOPIC + "/config", (_, path) -> Json.response(settings.describe(path.getFirst())))
                 .on("PUT", TOPIC + "/config", (call, path) -> Json.response(settings.change(path.getFirst(), Json.body(call))))
                 .on("GET", TOPIC + "/records", (call, path) -> Json.response(records.read(path.getFirst(), call)))
-                // With the converters that somebody chose: their settings may have passwords, which do not belong into an address.
+                // POST carries the user's converter settings, which may contain passwords and must not be in a URL.
                 .on("POST", TOPIC + "/records", (call, path) -> Json.response(records.read(path.getFirst(), call)))
                 .on("POST", TOPIC + "/export", (call, path) -> Json.response(export.next(path.getFirst(), call)))
                 .on("GET", RECORD, (_, path) -> Json.response(RecordJson.of(stored.get(path))))
@@ -90,7 +90,7 @@ public final class PageData implements HttpResource {
         } catch (ApiException e) {
             throw new HttpError(status(e), e.getMessage());
         } catch (IllegalStateException e) {
-            // A client that is closed under a request, because the node stops.
+            // The client may have been closed because the node is stopping; broker() then throws a 503.
             clients.broker();
             throw e;
         }
@@ -106,7 +106,7 @@ public final class PageData implements HttpResource {
         };
     }
 
-    /** What a change answers that has nothing to tell. */
+    /** Returns the response of a successful change that has no result. */
     static ObjectNode done() {
         return Json.object().put("done", true);
     }

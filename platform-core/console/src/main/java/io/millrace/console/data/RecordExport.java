@@ -14,11 +14,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The records of a search as JSON lines, uncut and in the order of each partition. A request returns one chunk, so that the node's memory does not depend on the
- * size of the topic.
+ * Exports the results of a search as JSON lines, untruncated and in offset order per partition. A request returns one
+ * chunk, so the node's memory use does not depend on the size of the topic.
  *
- * <p>Takes the parameters of {@link Records}, where {@code from} is {@code oldest} unless given, and the cursors {@code after} and {@code until}. The response
- * has both for the next request, and {@code more} if one is needed.
+ * <p>Takes the parameters of {@link Records}, where {@code from} defaults to {@code oldest}, and the cursors
+ * {@code after} and {@code until}. The response has both cursors for the next request, and {@code more} if one is
+ * needed.
  */
 final class RecordExport {
 
@@ -44,15 +45,15 @@ final class RecordExport {
             Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
             Map<TopicPartition, Long> from = query.has("after") ? query.cursor("after", startOffsets, startOffsets, endOffsets)
                     : query.starts(consumer, call.parameter("from").orElse("oldest"), startOffsets, endOffsets);
-            // Nothing is read of a partition that the cursor does not name.
+            // A partition that is missing from the cursor is not read.
             Map<TopicPartition, Long> until = query.has("until") ? query.cursor("until", startOffsets, startOffsets, endOffsets) : endOffsets;
             return chunk(consumer, search, from, until, CHUNK_CHARS, System.nanoTime() + CHUNK_TIME.toNanos());
         });
     }
 
     /**
-     * @param maxChars    the chunk ends with the line that reaches this length
-     * @param deadline by {@link System#nanoTime}
+     * @param maxChars the chunk ends with the line that reaches this length
+     * @param deadline a {@link System#nanoTime} value
      */
     static ObjectNode chunk(Consumer<byte[], byte[]> consumer, Scan.Selection selection, Map<TopicPartition, Long> from, Map<TopicPartition, Long> until, int maxChars,
             long deadline) throws InterruptedException {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 
 /**
- * What a user searches records for: an exact key, a text, or both. Both are compared with what the user sees in the console, which is more than the stored
+ * A record search by exact key, by substring, or both. It matches what the console displays as well as the stored
  * bytes. Immutable.
  */
 final class RecordFilter {
@@ -21,14 +21,14 @@ final class RecordFilter {
     private final String key;
     private final byte[] keyBytes;
     private final String compactKey;
-    /** Null unless the key is a whole number. */
+    /** Null unless the key is an integer. */
     private final Long keyNumber;
     /** Case-folded, in composed and decomposed Unicode; empty for any text. */
     private final List<String> texts;
     /** Whether the text spans JSON tokens, so that the whitespace between them must not matter. */
     private final boolean spansTokens;
 
-    /** @param key empty for any, as {@code text} */
+    /** @param key empty to match any key; likewise {@code text} */
     RecordFilter(String key, String text) {
         this.key = key;
         this.keyBytes = key.getBytes(StandardCharsets.UTF_8);
@@ -56,7 +56,10 @@ final class RecordFilter {
         return !texts.isEmpty();
     }
 
-    /** The whole key, with its case: as text, as a JSON string without its quotes, as JSON with other whitespace, or as a big-endian int or long. */
+    /**
+     * Matches the whole key, case-sensitively: as a string, as a JSON string without its quotes, as JSON ignoring
+     * whitespace, or as a big-endian int or long.
+     */
     boolean matchesKey(byte[] stored) {
         if (!hasKey() || Arrays.equals(stored, keyBytes)) {
             return true;
@@ -82,7 +85,7 @@ final class RecordFilter {
         };
     }
 
-    /** Whether the text is in a key or value, in any case, with or without JSON's escapes. */
+    /** Whether a key or value contains the text, ignoring case and JSON escapes. */
     boolean matchesText(byte[] stored) {
         return !hasText() || (stored != null && contains(new String(stored, StandardCharsets.UTF_8)));
     }
@@ -117,7 +120,7 @@ final class RecordFilter {
         return false;
     }
 
-    /** Upper case, because lower case depends on a letter's position in Greek. Two capitals have no round trip and are replaced first. */
+    /** Folds to upper case, because Greek lower case depends on position. Replaces two irregular capitals first. */
     private static String foldCase(String text) {
         return text.replace('İ', 'I').replace('ẞ', 'ß').toUpperCase(Locale.ROOT);
     }

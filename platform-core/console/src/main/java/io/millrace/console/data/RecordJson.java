@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
-/** A record without loss, in the form that {@code millrace consume --json} prints. What is not UTF-8 is Base64 in a field that ends in {@code _base64}. */
+/**
+ * A record as lossless JSON, in the format of {@code millrace consume --json}. Bytes that are not valid UTF-8 go as
+ * Base64 into a field that ends in {@code _base64}.
+ */
 final class RecordJson {
 
     private RecordJson() {}

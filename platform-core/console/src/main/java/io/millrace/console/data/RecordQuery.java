@@ -13,10 +13,10 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
-/** The parameters of a request that say where in a topic to read: {@code partition}, {@code from} with {@code value}, and cursors. */
+/** The request parameters that select where to read: {@code partition}, {@code from}, {@code value} and cursors. */
 record RecordQuery(String topic, HttpCall call) {
 
-    /** All of the topic, or the one that {@code partition} names. */
+    /** Returns all partitions of the topic, or the one that {@code partition} selects. */
     List<TopicPartition> partitions(KafkaClients clients) throws InterruptedException {
         return partitions(clients, topic, number("partition", -1));
     }
@@ -24,12 +24,12 @@ record RecordQuery(String topic, HttpCall call) {
     /**
      * Asks the admin client, because a consumer's cached metadata lacks partitions that were just added.
      *
-     * @param only negative for all
+     * @param only the partition to select; negative for all
      */
     static List<TopicPartition> partitions(KafkaClients clients, String topic, long only) throws InterruptedException {
         int count = Topics.describe(clients.admin(), topic).partitions().size();
         if (only >= count) {
-            throw new HttpError(404, "topic " + topic + " has no partition " + only + "; it has " + count + ", from 0 on");
+            throw new HttpError(404, "topic " + topic + " has no partition " + only + "; it has " + count + ", numbered from 0");
         }
         return IntStream.range(0, count).filter(partition -> only < 0 || partition == only).mapToObj(partition -> new TopicPartition(topic, partition)).toList();
     }
@@ -59,7 +59,7 @@ record RecordQuery(String topic, HttpCall call) {
         try {
             return text.isBlank() ? otherwise : Long.parseLong(text.strip());
         } catch (NumberFormatException _) {
-            throw new HttpError(422, name + " must be a whole number, not " + text);
+            throw new HttpError(422, name + " must be an integer, not " + text);
         }
     }
 
@@ -68,9 +68,10 @@ record RecordQuery(String topic, HttpCall call) {
     }
 
     /**
-     * The offsets of a parameter that {@link #cursor(Map)} wrote. It may come from an old link, so offsets that retention has removed count as the first one.
+     * Parses a parameter that {@link #cursor(Map)} wrote. It may come from an old link, so an offset that retention has
+     * deleted becomes the log start offset.
      *
-     * @param otherwise for the partitions that it does not name
+     * @param otherwise the offsets of the partitions that are missing from the cursor
      */
     Map<TopicPartition, Long> cursor(String name, Map<TopicPartition, Long> otherwise, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
         String text = call.parameter(name).orElse("");

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** Applies a request's {@code key} and {@code text} to the stored bytes and to what the topic's converters make of them. Confined to its thread. */
+/** Matches a request's {@code key} and {@code text} against the stored and the converted bytes. Not thread-safe. */
 final class RecordSearch implements Scan.Selection {
 
     private final RecordFilter filter;
     private final Converters converters;
     private final String topic;
     private final JsonNode chosenConverters;
-    /** Parts that have no converter, or one that does not work, are not tried again. */
+    /** The parts still to convert. A part without a working converter is not retried. */
     private final Set<Part> converted = EnumSet.allOf(Part.class);
 
     RecordSearch(Converters converters, String topic, HttpCall call, JsonNode chosenConverters) {
@@ -51,7 +51,7 @@ final class RecordSearch implements Scan.Selection {
         return filter.matchesText(record.value()) || filter.matchesText(record.key()) || filter.matchesText(record.headers());
     }
 
-    /** The JSON of each record's part; null where there is none. */
+    /** Returns the key or value of each record as JSON; null where it was not converted. */
     private byte[][] convert(Part part, List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException {
         byte[][] json = new byte[records.size()][];
         if (converted.contains(part)) {

@@ -16,10 +16,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Committed records of a topic, the newest or from a place on, all or those with a key or a text.
+ * Reads a page of a topic's committed records, from the end or from a position, optionally filtered by key or text.
  *
- * <p>{@code from=newest|oldest|offset|time} with {@code value=}; {@code before=} and {@code after=} go on where another answer ended ({@code older},
- * {@code newer}); {@code partition=}, {@code key=}, {@code text=}, {@code limit=}; {@code wait=} milliseconds for a first one.
+ * <p>Parameters: {@code from=newest|oldest|offset|time} with {@code value}; {@code before} and {@code after} continue
+ * from the {@code older} and {@code newer} cursors of an earlier response; {@code partition}, {@code key},
+ * {@code text} and {@code limit}; {@code wait} is the time in milliseconds to wait for a first record.
  */
 final class Records {
 
@@ -29,7 +30,7 @@ final class Records {
     private static final int MAX_FIELD_BYTES = 256 << 10;
     private static final int MIN_FIELD_BYTES = 4 << 10;
 
-    /** Among so many of the newest records one is sought that has a schema. */
+    /** The number of recent records that are searched for a schema. */
     private static final int SCHEMA_SAMPLE_SIZE = 20;
 
     private final KafkaClients clients;
@@ -53,7 +54,7 @@ final class Records {
             Scan scan = new Scan(consumer, search, limit, startOffsets, endOffsets, System.nanoTime() + SCAN_TIMEOUT.toNanos());
             String from = call.parameter("from").orElse("newest");
             if (query.has("after")) {
-                // A partition that the cursor does not know was added since, so all its records are newer.
+                // A partition that is missing from the cursor was added later, so all its records are newer.
                 scan.forwards(query.cursor("after", startOffsets, startOffsets, endOffsets), Duration.ofMillis(Math.clamp(query.number("wait", 0), 0, SCAN_TIMEOUT.toMillis())));
             } else if (query.has("before")) {
                 scan.backwards(query.cursor("before", startOffsets, startOffsets, endOffsets));
@@ -66,14 +67,14 @@ final class Records {
         });
     }
 
-    /** What a record's {@code part} is as bytes if the topic's converter writes it with the schema that the newest record has. */
+    /** Serializes a key or value with the topic's converter and the schema of the newest record. */
     ObjectNode serializeOne(String topic, HttpCall call) throws Exception {
         ObjectNode request = Json.body(call);
         Part part = "key".equals(request.path("part").asText()) ? Part.KEY : Part.VALUE;
         return converters.write(topic, part, request, Json.text(request, "json"), newest(topic, call));
     }
 
-    /** The same for the records of a client, whose topic may not be there yet. */
+    /** Serializes several records for a client. The topic need not exist yet. */
     ObjectNode serializeAll(String topic, HttpCall call) throws Exception {
         boolean exists = clients.read(consumer -> consumer.partitionsFor(topic) != null && !consumer.partitionsFor(topic).isEmpty());
         return converters.write(topic, Json.body(call), exists ? newest(topic, call) : List.of());
@@ -90,7 +91,7 @@ final class Records {
     }
 
     private ObjectNode toResponse(String topic, ObjectNode selections, Scan scan, int limit) throws InterruptedException {
-        // A record's own page shows it whole.
+        // A record's detail page shows it untruncated.
         int maxBytes = limit == 1 ? MAX_RESPONSE_BYTES : Math.clamp(MAX_RESPONSE_BYTES / limit, MIN_FIELD_BYTES, MAX_FIELD_BYTES);
         ObjectNode response = Json.object().put("searched", scan.searched()).put("older", RecordQuery.cursor(scan.older()))
                 .put("newer", RecordQuery.cursor(scan.newer())).put("more_older", scan.hasOlder()).put("more_newer", scan.hasNewer());
@@ -112,7 +113,7 @@ final class Records {
         return response;
     }
 
-    /** @param reading null if it stays as it is */
+    /** @param reading null if the bytes were not converted */
     private static void put(ObjectNode record, String name, byte[] bytes, Reading reading, int maxBytes) {
         byte[] shown = reading == null || reading.json() == null ? bytes : reading.json();
         record.put(name, truncate(shown, maxBytes)).put(name + "_size", shown == null ? -1 : shown.length);

@@ -12,20 +12,20 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Looks through partitions in growing stretches until enough is found, all is seen or the time is over. What it has seen of each partition is one stretch,
- * so that another scan can go on at either end. Confined to its thread.
+ * Scans partitions in growing offset windows until the page is full, all records are read, or the deadline passes. The
+ * scanned range of each partition is contiguous, so another scan can continue from either end. Not thread-safe.
  */
 final class Scan {
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long MAX_WINDOW = 200_000;
 
-    /** Which records are wanted. */
+    /** Filters records. */
     interface Selection {
 
         Selection ALL = records -> records;
 
-        /** @return some of them, in the same order */
+        /** @return the matching records, in the same order */
         List<ConsumerRecord<byte[], byte[]>> filter(List<ConsumerRecord<byte[], byte[]>> records) throws InterruptedException;
     }
 
@@ -35,14 +35,14 @@ final class Scan {
     private final Map<TopicPartition, Long> startOffsets;
     private final Map<TopicPartition, Long> endOffsets;
     private final long deadline;
-    /** Those let through, by offset. */
+    /** The matching records of each partition, in offset order. */
     private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> matches = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
     private List<ConsumerRecord<byte[], byte[]>> page = List.of();
     private Map<TopicPartition, Long> low = Map.of();
     private Map<TopicPartition, Long> high = Map.of();
     private long searched;
 
-    /** @param deadline by {@link System#nanoTime} */
+    /** @param deadline a {@link System#nanoTime} value */
     Scan(Consumer<byte[], byte[]> consumer, Selection selection, int limit, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets, long deadline) {
         this.consumer = consumer;
         this.selection = selection;
@@ -53,7 +53,7 @@ final class Scan {
         startOffsets.keySet().forEach(partition -> matches.put(partition, new ArrayList<>()));
     }
 
-    /** The newest before these places. */
+    /** Finds the newest records before these offsets. */
     void backwards(Map<TopicPartition, Long> from) throws InterruptedException {
         low = new HashMap<>(from);
         high = new HashMap<>(from);
@@ -73,7 +73,7 @@ final class Scan {
         matches.forEach((partition, remaining) -> low.merge(partition, remaining.isEmpty() ? 0 : remaining.getLast().offset() + 1, Math::max));
     }
 
-    /** The oldest from these places on; if there is none yet, those that come in this time. */
+    /** Finds the oldest records at or after these offsets. If there are none, waits up to {@code wait} for some. */
     void forwards(Map<TopicPartition, Long> from, Duration wait) throws InterruptedException {
         low = new HashMap<>(from);
         high = new HashMap<>(from);
@@ -97,7 +97,7 @@ final class Scan {
     }
 
     private long initialWindow() {
-        // Ends of transactions have offsets, too.
+        // Transaction markers also use offsets.
         return 2L * limit + 16;
     }
 
@@ -110,8 +110,9 @@ final class Scan {
     }
 
     /**
-     * @param surplus removes a record from the end that a page would come to last; one more than a page is kept, which tells where the next page begins
-     * @return null if the time was over before all was read
+     * @param surplus removes the record farthest from the scan's start; one record beyond a page is kept, to mark where
+     *                the next page begins
+     * @return null if the deadline passed before the window was read
      */
     private Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> read(Map<TopicPartition, Long> from, Map<TopicPartition, Long> to, ListEnd surplus)
             throws InterruptedException {
@@ -150,7 +151,7 @@ final class Scan {
         high.replaceAll((partition, _) -> consumer.position(partition));
     }
 
-    /** @param to the first offsets that are not to be looked at; a partition without one has no bound */
+    /** @param to the exclusive end offsets; a partition without one is unbounded */
     private List<ConsumerRecord<byte[], byte[]>> select(Iterable<ConsumerRecord<byte[], byte[]>> polled, Map<TopicPartition, Long> to) throws InterruptedException {
         List<ConsumerRecord<byte[], byte[]>> within = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : polled) {
@@ -170,7 +171,7 @@ final class Scan {
         ConsumerRecord<byte[], byte[]> of(List<ConsumerRecord<byte[], byte[]>> records);
     }
 
-    /** Always the first in order among the ends of all partitions, so that what is left of each is one stretch. */
+    /** Merges the partitions by taking records only from one end, so that the rest of each stays contiguous. */
     private List<ConsumerRecord<byte[], byte[]>> pick(ListEnd end, Comparator<ConsumerRecord<byte[], byte[]>> order) {
         List<ConsumerRecord<byte[], byte[]>> picked = new ArrayList<>();
         while (picked.size() < limit) {
@@ -180,13 +181,13 @@ final class Scan {
             }
             ConsumerRecord<byte[], byte[]> record = end.of(next.get());
             picked.add(record);
-            // Identity: it is the first or the last.
+            // Removes by identity; the record is the first or the last.
             next.get().remove(record);
         }
         return picked;
     }
 
-    /** The newest first. Offsets decide the order within a partition; timestamps only merge partitions. */
+    /** Returns the page, newest first. Offsets order a partition's records; timestamps only merge partitions. */
     List<ConsumerRecord<byte[], byte[]>> found() {
         return page;
     }

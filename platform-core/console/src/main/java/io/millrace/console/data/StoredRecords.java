@@ -18,7 +18,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 
-/** Single records exactly as they are stored: to download, and to produce again. Thread-safe. */
+/** Downloads or resends single records exactly as they are stored. Thread-safe. */
 final class StoredRecords {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -44,7 +44,7 @@ final class StoredRecords {
 
     private static long number(String name, String text) {
         if (!text.matches("\\d{1,18}")) {
-            throw new HttpError(422, name + " must be a whole number from 0 on, not " + text);
+            throw new HttpError(422, name + " must be a non-negative integer, not " + text);
         }
         return Long.parseLong(text);
     }
@@ -70,10 +70,10 @@ final class StoredRecords {
                 }
             }
         }
-        throw new HttpError(404, missing + ": it was compacted away, is of an aborted transaction, or is a transaction marker");
+        throw new HttpError(404, missing + ": it was compacted away, belongs to an aborted transaction, or is a transaction marker");
     }
 
-    /** The bytes are a producer's, so the headers keep a browser from rendering them as a page of this origin. */
+    /** The bytes are untrusted, so the headers stop a browser from rendering them as a page of this origin. */
     static HttpAnswer download(ConsumerRecord<byte[], byte[]> record, Part part) {
         String name = part.name().toLowerCase(Locale.ROOT);
         byte[] bytes = part == Part.KEY ? record.key() : record.value();
@@ -88,7 +88,7 @@ final class StoredRecords {
     /**
      * Produces the same key, value and headers with a new timestamp: with the old one, retention could delete the copy at once.
      *
-     * @param request topic, which must exist, and partition; without one the key decides
+     * @param request {@code topic}, which must exist, and optionally {@code partition}; by default the key selects it
      */
     ObjectNode resend(ConsumerRecord<byte[], byte[]> record, ObjectNode request) throws InterruptedException {
         Fields.rejectUnknown(request, "topic", "partition");

@@ -23,7 +23,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
 
-/** Makes topics, deletes them, and sees and changes their configuration. */
+/** Creates and deletes topics, and describes and alters their configuration. */
 final class TopicSettings {
 
     private final KafkaClients clients;
@@ -34,7 +34,7 @@ final class TopicSettings {
         this.topics = topics;
     }
 
-    /** @param request name, partitions and replicas (none for the node's default), config */
+    /** @param request name, config, and optionally partitions and replicas (the replication factor) */
     ObjectNode create(ObjectNode request) throws InterruptedException {
         Fields.rejectUnknown(request, "name", "partitions", "replicas", "config");
         Optional<Integer> partitions = Fields.number(request, "partitions", Integer.MAX_VALUE);
@@ -45,10 +45,10 @@ final class TopicSettings {
         return PageData.done();
     }
 
-    /** @param request total: how many partitions the topic is to have */
+    /** @param request {@code total} is the new partition count */
     ObjectNode addPartitions(String topic, ObjectNode request) throws InterruptedException {
         Fields.rejectUnknown(request, "total");
-        int total = Fields.number(request, "total", Integer.MAX_VALUE).orElseThrow(() -> new HttpError(422, "total must be given: the new number of partitions"));
+        int total = Fields.number(request, "total", Integer.MAX_VALUE).orElseThrow(() -> new HttpError(422, "total is required; it is the new number of partitions"));
         topics.requireUserTopic(topic, "get more partitions");
         KafkaClients.await(clients.admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(total))).all());
         return PageData.done();
@@ -71,22 +71,22 @@ final class TopicSettings {
         return response;
     }
 
-    /** The built-in broker lists all of Kafka's settings as Kafka does, writable, and says in the documentation which ones it does not support. */
+    /** The built-in broker lists all of Kafka's settings as writable, and marks unsupported ones in their docs. */
     private static boolean isUnsupported(ConfigEntry entry) {
         return entry.documentation() != null && entry.documentation().startsWith("Can only be ");
     }
 
-    /** @param changes values by name; null for what the node has */
+    /** @param changes the new values by setting name; null restores the node's default */
     ObjectNode change(String topic, ObjectNode changes) throws InterruptedException {
-        // Setting compact is how such a topic is repaired.
+        // Setting compact stays allowed, because it repairs an internal topic.
         if (changes.has(CLEANUP_POLICY_CONFIG) && !changes.path(CLEANUP_POLICY_CONFIG).asText().equals(CLEANUP_POLICY_COMPACT)) {
-            topics.requireUserTopic(topic, "get another cleanup.policy than compact");
+            topics.requireUserTopic(topic, "have a cleanup.policy other than compact");
         }
         List<AlterConfigOp> operations = new ArrayList<>();
         for (Map.Entry<String, JsonNode> change : changes.properties()) {
             JsonNode value = change.getValue();
             if (value.isContainerNode()) {
-                throw new HttpError(422, change.getKey() + " must be a text or null");
+                throw new HttpError(422, change.getKey() + " must be a string or null");
             }
             operations.add(new AlterConfigOp(new ConfigEntry(change.getKey(), value.isNull() ? "" : value.asText()), value.isNull() ? OpType.DELETE : OpType.SET));
         }

@@ -25,12 +25,12 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** All topics with what is in them. However many pages are open, the broker is asked once a second at most. Thread-safe. */
+/** Lists topics with their offsets and sizes. Caches the metadata for a second across all open pages. Thread-safe. */
 final class Topics {
 
     private static final long CACHE_TTL_NANOS = 1_000_000_000L;
 
-    /** @param endOffsets of the partitions that have a leader */
+    /** @param endOffsets only for the partitions that have a leader */
     record Snapshot(Collection<TopicDescription> topics, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {}
 
     private final KafkaClients clients;
@@ -38,7 +38,7 @@ final class Topics {
     private final Traffic traffic;
     private Snapshot snapshot;
     private long refreshedAt;
-    /** Names that somebody asked for and no topic had. */
+    /** Requested topics that did not exist at the last refresh. */
     private Set<String> knownMissing = Set.of();
 
     Topics(KafkaClients clients, Disks disks, Traffic traffic) {
@@ -54,7 +54,7 @@ final class Topics {
         return snapshot;
     }
 
-    /** As {@link #snapshot}, and a topic of these that is not in it does not exist: one that was made just before is. */
+    /** Like {@link #snapshot()}, but refreshes if one of these topics is missing, since it may be new. */
     synchronized Snapshot snapshot(Set<String> names) throws InterruptedException {
         if (!knownMissing.containsAll(missing(names))) {
             refresh();
@@ -79,7 +79,7 @@ final class Topics {
             } catch (UnknownTopicOrPartitionException | AuthorizationException _) {
                 // Deleted or denied since it was listed.
             } catch (ApiException _) {
-                // It exists, and is listed without figures.
+                // The topic exists, so it is listed without statistics.
                 found.add(new TopicDescription(topic.getKey(), false, List.of()));
             }
         }
@@ -87,12 +87,12 @@ final class Topics {
         refreshedAt = System.nanoTime();
     }
 
-    /** @throws HttpError if there is no such topic */
+    /** @throws HttpError if the topic does not exist */
     static TopicDescription describe(Admin admin, String name) throws InterruptedException {
         try {
             return KafkaClients.await(admin.describeTopics(List.of(name)).topicNameValues().get(name));
         } catch (UnknownTopicOrPartitionException _) {
-            throw new HttpError(404, "there is no topic " + name);
+            throw new HttpError(404, "topic " + name + " does not exist");
         }
     }
 
@@ -113,14 +113,17 @@ final class Topics {
             try {
                 offsets.put(partition, response.partitionResult(partition).get().offset());
             } catch (ExecutionException e) {
-                // The next look has it, or nobody.
+                // The partition has moved or was deleted; the next refresh picks up a moved one.
                 continue;
             }
         }
         return offsets;
     }
 
-    /** By topic, and a counter whose rise is the topic's traffic: of records as they came, or in a cluster of offsets, which ends of transactions have, too. */
+    /**
+     * Lists the topics. The rate of the counter {@code in} is a topic's throughput. It counts incoming records on a
+     * single node, and offsets, including transaction markers, in a cluster.
+     */
     ObjectNode list() throws InterruptedException {
         Snapshot current = snapshot();
         Map<String, Long> recordsIn = traffic.recordsIn();
@@ -155,7 +158,7 @@ final class Topics {
     }
 
     /**
-     * Asks the broker first, so that only those who may see the topic learn what it is.
+     * Describes the topic first, so that only a caller who may see it learns that it is internal.
      *
      * @param action such as "be deleted"
      * @throws HttpError if it is an internal topic, or does not exist

@@ -16,7 +16,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
-/** What this process counts. Thread-safe. */
+/** Reads this process's traffic counters. Thread-safe. */
 final class Traffic {
 
     private static final String RECORDS_IN = "kafka_server_brokertopicmetrics_messagesin_total";
@@ -27,7 +27,7 @@ final class Traffic {
         this.context = context;
     }
 
-    /** Records that each topic got since the node's start; empty in a cluster, where other nodes count, too. */
+    /** Returns the incoming records per topic since startup; empty in a cluster, where each node sees only a part. */
     Map<String, Long> recordsIn() {
         ServiceReference<Cluster> cluster = context.getServiceReference(Cluster.class);
         if (cluster == null || context.getService(cluster).isShared()) {
@@ -45,7 +45,7 @@ final class Traffic {
         return records;
     }
 
-    /** Counters of the whole node, which have no tags, by name. */
+    /** Returns the node-wide counters, which have no tags, by name. */
     Map<String, Long> totals(Set<String> names) {
         Map<String, Long> totals = new HashMap<>();
         collect(new NoOpMeters() {
@@ -72,7 +72,7 @@ final class Traffic {
         }
     }
 
-    /** Reads nothing. */
+    /** Ignores every metric. */
     private static class NoOpMeters implements Meters {
 
         @Override

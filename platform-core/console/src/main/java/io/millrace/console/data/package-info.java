@@ -1,2 +1,2 @@
-/** What the page shows and does of topics, records, groups and nodes that no other REST route tells. */
+/** The web console's API for topics, records, groups and nodes, where no other REST route provides it. */
 package io.millrace.console.data;

@@ -16,7 +16,7 @@ import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
 import org.osgi.framework.Bundle;
 
-/** Serves the page, which may load nothing but what stands here, and may be shown in no other page. Keeps nothing in memory. */
+/** Serves the console's static files, uncached. Their CSP allows only same-origin resources and forbids framing. */
 public final class PageFiles implements HttpResource {
 
     private static final String DIRECTORY = "page/";
@@ -42,8 +42,8 @@ public final class PageFiles implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) throws IOException {
         List<String> path = call.path();
-        // Redirects are relative, for a proxy with a path prefix. /console and /console/ look the same here, but need different ones: so both lead to
-        // /console/console/ first.
+        // Redirects are relative, for proxies with a path prefix. /console and /console/ look the same here but need
+        // different targets, so both first lead to /console/console/.
         if (path.equals(List.of("console"))) {
             return new HttpAnswer(308, Map.of("Location", "console/"), new byte[0]);
         }
@@ -54,10 +54,10 @@ public final class PageFiles implements HttpResource {
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         URL file = type == null || path.contains("..") ? null : bundle.getEntry(DIRECTORY + name);
         if (file == null) {
-            throw new HttpError(404, "nothing is served at /" + String.join("/", path));
+            throw new HttpError(404, "no resource at /" + String.join("/", path));
         }
         if (!call.method().equals("GET")) {
-            throw new HttpError(405, "method " + call.method() + " is not served at /" + String.join("/", path) + "; GET is");
+            throw new HttpError(405, "method " + call.method() + " is not allowed at /" + String.join("/", path) + "; use GET");
         }
         byte[] content;
         try (InputStream in = file.openStream()) {

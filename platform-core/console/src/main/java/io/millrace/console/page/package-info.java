@@ -1,2 +1,2 @@
-/** The files of the console's page. */
+/** Serves the web console's static files. */
 package io.millrace.console.page;

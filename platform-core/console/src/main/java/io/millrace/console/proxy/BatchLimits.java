@@ -12,12 +12,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * The {@code max.message.bytes} of topics, cached briefly. They only decide which records are sent alone; what is too
- * large is for the broker to say. Thread-safe.
+ * Briefly caches the {@code max.message.bytes} of topics. The limit only decides which records get their own batch;
+ * the broker still decides what is too large. Thread-safe.
  */
 final class BatchLimits implements AutoCloseable {
 
-    /** Kafka's default, assumed where the cluster does not tell. */
+    /** Kafka's default, assumed if the cluster does not return the setting. */
     private static final int DEFAULT = 1_048_588;
     private static final int TIMEOUT_MS = 5_000;
     private static final long SUCCESS_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -30,7 +30,7 @@ final class BatchLimits implements AutoCloseable {
         }
     }
 
-    /** The platform's, because a user who may write need not be allowed to read settings. */
+    /** The platform's own clients, because a user who may write may lack DescribeConfigs. */
     private final KafkaClients clients;
     private final Map<String, Limit> limits = new ConcurrentHashMap<>();
 

@@ -7,7 +7,7 @@ import io.millrace.console.route.Json;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** The one cluster that version 3 has here, and what all that is below it looks like. */
+/** The single cluster of the v3 API. Builds the JSON envelopes and URLs of its resources. */
 final class ClusterV3 {
 
     private final KafkaClients clients;
@@ -16,10 +16,10 @@ final class ClusterV3 {
         this.clients = clients;
     }
 
-    /** @throws ProxyError unless it is this one */
+    /** @throws ProxyError if the id is not this cluster's */
     void check(String id) {
         if (!id.equals(id())) {
-            throw new ProxyError(ProxyError.NOT_FOUND, "there is no cluster " + id + " here; this one is " + id());
+            throw new ProxyError(ProxyError.NOT_FOUND, "cluster " + id + " does not exist; this cluster's id is " + id());
         }
     }
 
@@ -27,7 +27,7 @@ final class ClusterV3 {
         return clients.broker().clusterId();
     }
 
-    /** @param path below the cluster, of which every second segment is a name */
+    /** @param path the segments below the cluster, alternating between collection and name */
     ObjectNode resource(String kind, HttpCall call, String... path) {
         StringBuilder name = new StringBuilder("crn:///kafka=").append(id());
         for (int i = 0; i + 1 < path.length; i += 2) {
@@ -45,7 +45,7 @@ final class ClusterV3 {
         return list;
     }
 
-    /** As the client itself reaches this node. */
+    /** Builds the URL from the address that the client used for this node. */
     String url(HttpCall call, String... path) {
         StringBuilder url = new StringBuilder(call.baseUrl()).append("/v3/clusters/").append(id());
         for (String segment : path) {

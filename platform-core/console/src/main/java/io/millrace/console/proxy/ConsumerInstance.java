@@ -18,8 +18,9 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * One consumer and what it has read and not handed out yet, since answers are as large as the client wants. What is handed out is committed when
- * the client comes for more or leaves, unless it commits itself: a client that dies with an answer gets it again. Thread-safe: one call at a time.
+ * One REST proxy consumer, with a buffer of fetched records because the client limits the size of a response. With
+ * auto-commit, delivered records are committed on the next read or on deletion, so delivery is at least once.
+ * Thread-safe; calls are serialized.
  */
 final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable {
 
@@ -27,9 +28,9 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
     private final ConsumerSettings settings;
     private final boolean autoCommit;
     private final Deque<ConsumerRecord<byte[], byte[]>> buffered = new ArrayDeque<>();
-    /** Of what was handed out and is not committed. */
+    /** The offsets after the records that are delivered but not yet committed. */
     private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
-    /** Partitions whose position the client has set, and has neither read from nor committed since. */
+    /** The partitions with a seek that no read or commit has followed yet. */
     private final Set<TopicPartition> repositioned = new HashSet<>();
     private volatile long usedAt = System.nanoTime();
 
@@ -47,7 +48,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         void accept(ConsumerRecord<byte[], byte[]> record);
     }
 
-    /** @param wait for the first record */
+    /** @param wait the time to wait for the first record */
     synchronized void read(Duration wait, long maxBytes, RecordSink sink) {
         touch();
         if (autoCommit) {
@@ -67,7 +68,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
             try {
                 sink.accept(record);
             } catch (ProxyError e) {
-                // Those before it are handed out first.
+                // Deliver the records before the unreadable one first.
                 if (count == 0) {
                     throw e;
                 }
@@ -88,7 +89,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         try {
             consumer.poll(wait).forEach(buffered::add);
         } catch (IllegalStateException _) {
-            throw new ProxyError(ProxyError.ILLEGAL_STATE, "this consumer has nothing to read; post a subscription or assignments first");
+            throw new ProxyError(ProxyError.ILLEGAL_STATE, "this consumer has no subscription or assignment; POST to /subscription or /assignments first");
         }
     }
 
@@ -99,7 +100,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         }
     }
 
-    /** Commits all that was handed out, and the positions that the client has set. */
+    /** Commits the delivered records and the positions of the client's seeks. */
     synchronized void commit() {
         touch();
         for (TopicPartition partition : repositioned) {
@@ -111,7 +112,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         commitDelivered();
     }
 
-    /** @param offsets of the next records to read */
+    /** @param offsets the offsets of the next records to read */
     synchronized void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         touch();
         consumer.commitSync(offsets);
@@ -135,7 +136,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         Set<TopicPartition> revoked = new HashSet<>(consumer.assignment());
         revoked.removeAll(partitions);
         change(() -> consumer.assign(partitions));
-        // What is waiting of the others stays, because their positions are already behind it.
+        // Buffered records of the retained partitions stay, because the consumer's positions are already past them.
         onPartitionsRevoked(revoked);
     }
 
@@ -148,7 +149,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         try {
             subscription.run();
         } catch (IllegalStateException _) {
-            throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics, a pattern and assigned partitions exclude each other; delete this consumer's subscription first");
+            throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics, a pattern and assigned partitions are mutually exclusive; delete this consumer's subscription first");
         }
     }
 
@@ -173,7 +174,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         return consumer.assignment();
     }
 
-    /** @param times in milliseconds; a partition goes to its first record from then on, or to its end if it has none */
+    /** @param times epoch milliseconds; seeks to the first record at or after that time, or else to the end */
     synchronized void seek(Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> times) {
         Set<TopicPartition> partitions = new HashSet<>(offsets.keySet());
         partitions.addAll(times.keySet());
@@ -201,7 +202,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
 
     synchronized void seekToEnd(List<TopicPartition> partitions) {
         requireAssigned(partitions);
-        // The end as it is now: the consumer's own seekToEnd would skip what is written until the next request.
+        // Resolve the end now: KafkaConsumer.seekToEnd is lazy and would skip records written before the next request.
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
         discardBuffered(partitions);
         moveTo(ends);
@@ -211,7 +212,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         touch();
         for (TopicPartition partition : partitions) {
             if (!consumer.assignment().contains(partition)) {
-                throw new ProxyError(ProxyError.ILLEGAL_STATE, "this consumer does not have " + partition + "; a subscribed one gets its partitions with its first /records");
+                throw new ProxyError(ProxyError.ILLEGAL_STATE, partition + " is not assigned to this consumer; a subscribed consumer gets its assignment with its first request to /records");
             }
         }
     }
@@ -240,14 +241,14 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
 
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-        // They begin at what is committed.
+        // Newly assigned partitions start at their committed offsets.
     }
 
     private void touch() {
         usedAt = System.nanoTime();
     }
 
-    /** The client is done, also with its last answer. */
+    /** Closes on the client's request, which also acknowledges the last response. */
     synchronized void commitAndClose() {
         try (consumer) {
             if (autoCommit) {
@@ -265,7 +266,7 @@ final class ConsumerInstance implements ConsumerRebalanceListener, AutoCloseable
         return true;
     }
 
-    /** The client does not come back: its last answer is for another one. */
+    /** Closes without committing, so another consumer receives the records of the last response again. */
     @Override
     public synchronized void close() {
         uncommitted.clear();

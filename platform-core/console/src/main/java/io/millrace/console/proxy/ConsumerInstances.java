@@ -10,14 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
 
-/** The consumers that HTTP clients have on this node. Those that nobody asks for any more are closed. Thread-safe. */
+/** One caller's REST proxy consumers on this node. Idle consumers are closed. Thread-safe. */
 final class ConsumerInstances implements AutoCloseable {
 
     private static final int MAX_CONSUMERS = 500;
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration REAP_INTERVAL = Duration.ofSeconds(10);
 
-    /** Of every user. */
+    /** The instances of all callers, for the node-wide limit. */
     private static final Set<ConsumerInstances> ALL = ConcurrentHashMap.newKeySet();
 
     private record Id(String group, String name) {}
@@ -31,7 +31,7 @@ final class ConsumerInstances implements AutoCloseable {
         ALL.add(this);
     }
 
-    /** @return its name */
+    /** @return the consumer's name */
     String create(String group, ConsumerSettings request) {
         Map<String, Object> settings = new HashMap<>(Map.of("group.id", group, "enable.auto.commit", false, "auto.offset.reset", "latest",
                 "isolation.level", "read_committed", "max.poll.interval.ms", (int) IDLE_TIMEOUT.toMillis()));
@@ -39,15 +39,15 @@ final class ConsumerInstances implements AutoCloseable {
         String name = request.name() == null ? "rest-consumer-" + UUID.randomUUID() : request.name();
         Id id = new Id(group, name);
         if (instances.containsKey(id)) {
-            throw new ProxyError(ProxyError.INSTANCE_EXISTS, "there is a consumer " + name + " in group " + group + " already; delete it or choose another name");
+            throw new ProxyError(ProxyError.INSTANCE_EXISTS, "consumer " + name + " already exists in group " + group + "; delete it or choose another name");
         }
         if (ALL.stream().mapToInt(caller -> caller.instances.size()).sum() >= MAX_CONSUMERS) {
-            throw new ProxyError(50301, "this node has " + MAX_CONSUMERS + " consumers for HTTP clients already; delete those that are not needed, or ask another node");
+            throw new ProxyError(50301, "this node has reached its limit of " + MAX_CONSUMERS + " REST proxy consumers; delete unused ones, or use another node");
         }
         ConsumerInstance instance = new ConsumerInstance(consumer(name, settings), request);
         if (instances.putIfAbsent(id, instance) != null) {
             instance.close();
-            throw new ProxyError(ProxyError.INSTANCE_EXISTS, "there is a consumer " + name + " in group " + group + " already");
+            throw new ProxyError(ProxyError.INSTANCE_EXISTS, "consumer " + name + " already exists in group " + group);
         }
         startReaper();
         return name;
@@ -64,7 +64,7 @@ final class ConsumerInstances implements AutoCloseable {
     ConsumerInstance find(String group, String name) {
         ConsumerInstance instance = instances.get(new Id(group, name));
         if (instance == null) {
-            throw new ProxyError(ProxyError.NO_INSTANCE, "there is no consumer " + name + " in group " + group + " on this node; it was deleted, nobody asked for it for "
+            throw new ProxyError(ProxyError.NO_INSTANCE, "consumer " + name + " of group " + group + " does not exist on this node; it was deleted, it was idle for "
                     + IDLE_TIMEOUT.toMinutes() + " minutes, or it is on another node");
         }
         return instance;

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The request of version 2 that creates a consumer. Pure.
+ * A v2 request to create a consumer. Pure.
  *
- * @param name        null if the proxy is to choose one
- * @param defaultWait how long a request for records waits if it does not say
- * @param client      what is passed on to Kafka's consumer
+ * @param name        null to generate one
+ * @param defaultWait the poll timeout of a request for records that specifies none
+ * @param client      the settings that are passed to the Kafka consumer
  */
 record ConsumerSettings(String name, Format format, boolean autoCommit, Duration defaultWait,
         Map<String, Object> client) {
@@ -35,7 +35,7 @@ record ConsumerSettings(String name, Format format, boolean autoCommit, Duration
             client.put(MIN_BYTES, minBytes);
         }
         Integer timeout = request.integer(TIMEOUT, -1);
-        // The deprecated id wins, as it does there.
+        // The deprecated id takes precedence, as in Confluent's proxy.
         String name = request.scalar(request.has("id") ? "id" : "name");
         return new ConsumerSettings(name == null || name.isBlank() ? null : name,
                 Format.named(request.has("format") ? request.text("format") : "binary"),

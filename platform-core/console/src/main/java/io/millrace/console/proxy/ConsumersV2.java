@@ -21,7 +21,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Consumers of version 2: each is an instance on this node, a member of its group, until it is deleted or nobody has asked for it for long. */
+/** The v2 consumer routes. Each instance is a group member on this node until it is deleted or expires. */
 final class ConsumersV2 {
 
     private static final String INSTANCE = "/consumers/*/instances/*";
@@ -65,10 +65,10 @@ final class ConsumersV2 {
         withBody(routes, "POST", "/positions/beginning", (instance, call) -> noContent(() -> instance.seekToBeginning(partitions(call))));
         withBody(routes, "POST", "/positions/end", (instance, call) -> noContent(() -> instance.seekToEnd(partitions(call))));
         withBody(routes, "POST", "/offsets", (instance, call) -> {
-            // Either way the answer comes when the commit is done, so that a failure is never hidden.
+            // The response always waits for the commit, so that a failure is never hidden.
             ProxyRoutes.flag(call, "async");
             commit(instance, Fields.of(call, "offsets", "partitions"));
-            // Clients know the proxy's answer, which is always this one.
+            // Clients expect the empty array that Confluent's proxy always returns.
             return Json.response(200, Format.PLAIN, Json.MAPPER.createArrayNode());
         }, "async");
         withBody(routes, "GET", "/offsets", (instance, call) -> {
@@ -119,10 +119,10 @@ final class ConsumersV2 {
         String accepted = call.headers().getOrDefault("accept", "*/*");
         Format format = instance.settings().format();
         if (EMBEDDED_FORMAT.matcher(accepted).find() && !accepted.contains(format.type())) {
-            throw new ProxyError(ProxyError.FORMAT_MISMATCH, "this consumer was made with another format; accept " + format.type());
+            throw new ProxyError(ProxyError.FORMAT_MISMATCH, "this consumer was created with another format; send the header Accept: " + format.type());
         }
         if (accepted.contains("text/html")) {
-            throw new ProxyError(ProxyError.FORMAT_MISMATCH, "to read is to go on: send the header Accept: " + format.type());
+            throw new ProxyError(ProxyError.FORMAT_MISMATCH, "reading advances the consumer, so browser requests are rejected; send the header Accept: " + format.type());
         }
         ArrayNode response = Json.MAPPER.createArrayNode();
         long wait = Math.clamp(number(call, "timeout", instance.settings().defaultWait().toMillis()), 0, MAX_WAIT_MS);
@@ -146,7 +146,7 @@ final class ConsumersV2 {
             long number = text.isBlank() ? defaultValue : Long.parseLong(text);
             return number < 0 ? defaultValue : number;
         } catch (NumberFormatException e) {
-            throw new ProxyError(ProxyError.INVALID, name + " must be a whole number, not " + text);
+            throw new ProxyError(ProxyError.INVALID, name + " must be an integer, not " + text);
         }
     }
 
@@ -158,12 +158,12 @@ final class ConsumersV2 {
             }
             instance.subscribe(Set.copyOf(topics));
         } else if (!topics.isEmpty()) {
-            throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics and topic_pattern exclude each other");
+            throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics and topic_pattern are mutually exclusive");
         } else {
             try {
                 instance.subscribe(Pattern.compile(requested.text("topic_pattern")));
             } catch (PatternSyntaxException e) {
-                throw requested.invalid("topic_pattern", "is no regular expression: " + e.getDescription());
+                throw requested.invalid("topic_pattern", "is not a valid regular expression: " + e.getDescription());
             }
         }
     }
@@ -190,7 +190,7 @@ final class ConsumersV2 {
         instance.commit(next);
     }
 
-    /** An entry may have metadata, which Kafka's consumer stores with a commit only. */
+    /** Ignores an entry's metadata, which a Kafka consumer stores only with a commit. */
     private static void seek(ConsumerInstance instance, Fields body) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         offsets(body).forEach(entry -> offsets.put(partition(entry), entry.number("offset", 0, Long.MAX_VALUE)));
@@ -202,7 +202,7 @@ final class ConsumersV2 {
         instance.seek(offsets, times);
     }
 
-    /** The list may be called partitions, too. */
+    /** The list may also be named {@code partitions}. */
     private static List<Fields> offsets(Fields body) {
         return Stream.of("offsets", "partitions").flatMap(name -> body.objects(name, "topic", "partition", "offset", "metadata").stream()).toList();
     }

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A JSON object of a request that has none but the known fields. A field that is null counts as absent. Every method
- * throws a {@link ProxyError} that names the field.
+ * A JSON object in a request, checked to contain only known fields. A null field counts as absent. Every validation
+ * failure is a {@link ProxyError} that names the field.
  */
 final class Fields {
 
@@ -21,8 +21,8 @@ final class Fields {
     private final int code;
 
     /**
-     * @param path where the object is in the request; empty for the top
-     * @param code the error code of what is refused
+     * @param path the object's location in the request; empty for the root
+     * @param code the error code for validation failures
      */
     Fields(JsonNode object, String path, int code, String... known) {
         this.object = object;
@@ -40,7 +40,7 @@ final class Fields {
         });
     }
 
-    /** Of a request's body, which may be empty. */
+    /** Parses a request body, which may be empty. */
     static Fields of(HttpCall call, String... known) throws IOException {
         return new Fields(RequestParser.single(call.body()), "", ProxyError.INVALID, known);
     }
@@ -65,12 +65,12 @@ final class Fields {
         return object.hasNonNull(name);
     }
 
-    /** A missing node if the field is not there, a null node if it is null. */
+    /** Returns a missing node for an absent field, and a null node for a null field. */
     JsonNode node(String name) {
         return object.path(name);
     }
 
-    /** For fields of Confluent's API that need a schema registry. */
+    /** Rejects the fields of Confluent's API that need a schema registry. */
     void rejectSchemas(String... names) {
         for (String name : names) {
             if (has(name)) {
@@ -82,12 +82,12 @@ final class Fields {
 
     String text(String name) {
         if (!node(name).isTextual() || node(name).textValue().isBlank()) {
-            throw invalid(name, "must be given, as a string");
+            throw invalid(name, "is required and must be a string");
         }
         return node(name).textValue();
     }
 
-    /** A string, number or boolean as text; null if it is absent. */
+    /** Returns a string, number or boolean as a string; null if the field is absent. */
     String scalar(String name) {
         if (node(name).isContainerNode()) {
             throw invalid(name, "must be a string");
@@ -114,18 +114,18 @@ final class Fields {
                 return number;
             }
         } catch (NumberFormatException _) {
-            // Refused below, like a number out of range.
+            // Rejected below, like a number out of range.
         }
-        throw invalid(name, "must be a whole number from " + min + " to " + max + ", not "
+        throw invalid(name, "must be an integer from " + min + " to " + max + ", not "
                 + (value.isMissingNode() ? "missing" : quoted(value.asText())));
     }
 
-    /** Null if it is absent. */
+    /** Returns null if the field is absent. */
     Integer integer(String name, int min) {
         return has(name) ? Integer.valueOf((int) number(name, min, Integer.MAX_VALUE)) : null;
     }
 
-    /** Milliseconds since 1970, given as such or in ISO 8601. */
+    /** Returns epoch milliseconds, given as a number or in ISO 8601. */
     long time(String name) {
         if (!node(name).isTextual()) {
             return number(name, 0, Long.MAX_VALUE);
@@ -136,9 +136,9 @@ final class Fields {
                 return millis;
             }
         } catch (DateTimeException | ArithmeticException _) {
-            // Refused below, like a time before 1970.
+            // Rejected below, like a time before 1970.
         }
-        throw invalid(name, "must be a time from 1970 on, like 2026-02-05T19:14:42Z, not "
+        throw invalid(name, "must be a time in 1970 or later, such as 2026-02-05T19:14:42Z, not "
                 + quoted(node(name).textValue()));
     }
 
@@ -146,7 +146,7 @@ final class Fields {
         return new Fields(node(name), pathOf(name), code, known);
     }
 
-    /** Empty if it is absent, as are the lists below. */
+    /** Returns an empty list if the field is absent, as do the methods below. */
     List<Fields> objects(String name, String... known) {
         List<Fields> objects = new ArrayList<>();
         for (JsonNode element : elements(name)) {

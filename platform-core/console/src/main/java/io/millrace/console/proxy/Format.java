@@ -16,14 +16,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
 
-/** How keys and values stand in the JSON of version 2. */
+/** The embedded format of keys and values in the v2 API. */
 enum Format {
 
     BINARY, JSON;
 
     static final String PLAIN = "application/vnd.kafka.v2+json";
 
-    /** By the content type of a request; binary if it does not say. */
+    /** Selects the format by the request's content type; the default is binary. */
     static Format of(HttpCall call) {
         String type = call.headers().getOrDefault("content-type", "").split(";")[0].strip().toLowerCase(Locale.ROOT);
         if (type.matches("application/vnd\\.kafka\\.json(\\.v[12])?(\\+json)?")) {
@@ -32,16 +32,16 @@ enum Format {
         if (type.isEmpty() || type.matches("application/(json|octet-stream|vnd\\.kafka(\\.binary)?(\\.v[12])?(\\+json)?)")) {
             return BINARY;
         }
-        throw new ProxyError(415, "content type " + type + " is not served; there are application/vnd.kafka.json.v2+json and"
-                + " application/vnd.kafka.binary.v2+json, and no schemas");
+        throw new ProxyError(415, "content type " + type + " is not supported; use application/vnd.kafka.json.v2+json or"
+                + " application/vnd.kafka.binary.v2+json (formats with a schema are not supported)");
     }
 
-    /** @param name as who makes a consumer gives it */
+    /** @param name the {@code format} field of a request to create a consumer */
     static Format named(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "binary" -> BINARY;
             case "json" -> JSON;
-            default -> throw new ProxyError(ProxyError.INVALID_SETTING, "format must be binary or json, not " + name + "; there are no schemas");
+            default -> throw new ProxyError(ProxyError.INVALID_SETTING, "format must be binary or json, not " + name + "; formats with a schema are not supported");
         };
     }
 
@@ -49,7 +49,7 @@ enum Format {
         return "application/vnd.kafka." + name().toLowerCase(Locale.ROOT) + ".v2+json";
     }
 
-    /** @return the bytes that a payload field stands for; null if it is absent */
+    /** @return the decoded bytes of a payload field; null if it is absent */
     byte[] bytes(Fields fields, String name) {
         JsonNode data = fields.node(name);
         if (!fields.has(name)) {
@@ -63,12 +63,16 @@ enum Format {
                 return Base64.getDecoder().decode(data.textValue());
             }
         } catch (IllegalArgumentException _) {
-            // Refused below, like what is no string.
+            // Rejected below, like a value that is not a string.
         }
         throw fields.invalid(name, "must be a string in base64");
     }
 
-    /** JSON is passed on as it is stored, and other text as a JSON string. @param where for the error if it is neither */
+    /**
+     * Encodes stored bytes for a response. The JSON format returns JSON unchanged, and other text as a JSON string.
+     *
+     * @param where identifies the data in the error if it is neither
+     */
     JsonNode read(byte[] bytes, String where) {
         if (bytes == null) {
             return NullNode.getInstance();
@@ -93,7 +97,7 @@ enum Format {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw new ProxyError(ProxyError.INVALID_PAYLOAD, where + " is neither JSON nor text; read it with a consumer of format binary, or go past it with /positions");
+            throw new ProxyError(ProxyError.INVALID_PAYLOAD, where + " is neither JSON nor text; read it with a consumer of format binary, or skip it with /positions");
         }
     }
 }

@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** Consumer groups of version 3, and how far behind they are. */
+/** The v3 routes for consumer groups and their lag. */
 final class GroupsV3 {
 
     private static final String GROUPS = "/v3/clusters/*/consumer-groups";
@@ -45,7 +45,7 @@ final class GroupsV3 {
                 try {
                     list.withArray("data").add(group(call, KafkaClients.await(groups.get(id))));
                 } catch (GroupAuthorizationException | GroupIdNotFoundException _) {
-                    // Whoever may describe the cluster is told of all groups, and a group may have gone since.
+                    // Describe on the cluster lists all groups, even unauthorized ones; a group may also be deleted.
                 }
             }
             return Json.response(list);
@@ -59,12 +59,12 @@ final class GroupsV3 {
         routes.on("GET", "/v3/clusters/*/consumer-groups/*/lags/*/partitions/*", (call, path) -> {
             TopicPartition partition = new TopicPartition(path.get(2), ProxyRoutes.partition(path.get(3)));
             return Json.response(lags(describe(path)).stream().filter(lag -> lag.topicPartition().equals(partition)).findFirst().map(lag -> lag(call, path.get(1), lag))
-                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has committed nothing for " + partition)));
+                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has no committed offset for " + partition)));
         });
         routes.on("GET", GROUP + "/lag-summary", (call, path) -> {
             List<Lag> lags = lags(describe(path));
             Lag max = lags.stream().max(Comparator.comparingLong(Lag::lag))
-                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has committed nothing yet"));
+                    .orElseThrow(() -> new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " has no committed offsets yet"));
             return Json.response(cluster.resource("KafkaConsumerGroupLagSummary", call, "consumer-groups", path.get(1), "lag-summary")
                     .put("consumer_group_id", path.get(1)).put("max_lag_consumer_id", max.consumer()).put("max_lag_instance_id", max.instance())
                     .put("max_lag_client_id", max.client()).put("max_lag_topic_name", max.topicPartition().topic()).put("max_lag_partition_id", max.topicPartition().partition())
@@ -72,7 +72,7 @@ final class GroupsV3 {
         });
     }
 
-    /** @param consumer empty if nobody reads the partition now, as {@code client} */
+    /** @param consumer empty if the partition is unassigned, as is {@code client} */
     private record Lag(TopicPartition topicPartition, long current, long end, String consumer, String instance, String client) {
 
         long lag() {
@@ -84,9 +84,9 @@ final class GroupsV3 {
         cluster.check(path.getFirst());
         try {
             ConsumerGroupDescription group = KafkaClients.await(clients.admin().describeConsumerGroups(List.of(path.get(1))).describedGroups().get(path.get(1)));
-            // Before Kafka 4.0 that stands for a group that does not exist.
+            // Before Kafka 4.0, DEAD means that the group does not exist.
             if (group.groupState() == GroupState.DEAD) {
-                throw new ProxyError(ProxyError.NOT_FOUND, "there is no group " + path.get(1));
+                throw new ProxyError(ProxyError.NOT_FOUND, "group " + path.get(1) + " does not exist");
             }
             return group;
         } catch (IllegalArgumentException e) {

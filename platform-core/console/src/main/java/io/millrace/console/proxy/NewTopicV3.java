@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** The request of version 3 that creates a topic. Pure. */
+/** A v3 request to create a topic. Pure. */
 record NewTopicV3(NewTopic topic, boolean validateOnly) {
 
     private static final String ASSIGNMENTS = "replicas_assignments";
-    /** For the cluster's default. */
+    /** Selects the cluster's default. */
     private static final int DEFAULT = -1;
 
     static NewTopicV3 of(JsonNode body) {
@@ -37,7 +37,7 @@ record NewTopicV3(NewTopic topic, boolean validateOnly) {
         return new NewTopicV3(topic.configs(configs), request.flag("validate_only", false));
     }
 
-    /** Confluent's server takes an object by partition, and its OpenAPI document shows a list. */
+    /** Accepts both forms: Confluent's server takes an object keyed by partition, its OpenAPI document shows a list. */
     private static Map<Integer, List<Integer>> assignments(Fields request) {
         Map<Integer, List<Integer>> assignments = new HashMap<>();
         if (request.node(ASSIGNMENTS).isObject()) {

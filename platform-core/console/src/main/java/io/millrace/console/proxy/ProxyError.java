@@ -22,7 +22,7 @@ import org.apache.kafka.common.errors.TopicDeletionDisabledException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** An answer with an error code, whose first three digits are the HTTP status. */
+/** An error response. The first three digits of its code are the HTTP status. */
 final class ProxyError extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -52,7 +52,7 @@ final class ProxyError extends RuntimeException {
         this.code = code;
     }
 
-    /** What a client of Kafka threw, with the code that Confluent's proxy has for it. */
+    /** Maps a Kafka client's exception to the error code that Confluent's proxy uses. */
     static ProxyError of(Throwable thrown) {
         return thrown instanceof ProxyError error ? error : new ProxyError(codeOf(thrown), String.valueOf(thrown.getMessage()));
     }
@@ -65,11 +65,11 @@ final class ProxyError extends RuntimeException {
             case AuthorizationException _ -> FORBIDDEN;
             case RecordTooLargeException _ -> 413;
             case SerializationException _ -> INVALID;
-            // Among them an invalid topic name, replication factor, record or setting.
+            // Covers an invalid topic name, replication factor, record or setting.
             case InvalidConfigurationException _, TopicExistsException _, InvalidPartitionsException _, InvalidReplicaAssignmentException _,
                     InvalidRequestException _, PolicyViolationException _, TopicDeletionDisabledException _, InvalidTimestampException _,
                     OffsetMetadataTooLarge _ -> KAFKA_BAD_REQUEST;
-            // That is how a producer says it.
+            // This is how a producer reports an unknown topic.
             case TimeoutException _ when String.valueOf(thrown.getMessage()).contains("not present in metadata") -> NO_TOPIC;
             case RetriableException _ -> KAFKA_RETRIABLE;
             case KafkaException _ -> KAFKA;
@@ -77,7 +77,7 @@ final class ProxyError extends RuntimeException {
         };
     }
 
-    /** Version 3 has another code for a topic that is not there. */
+    /** The v3 API uses a different code for an unknown topic. */
     ProxyError inVersion3() {
         return code == NO_TOPIC ? new ProxyError(NO_TOPIC_V3, getMessage()) : this;
     }

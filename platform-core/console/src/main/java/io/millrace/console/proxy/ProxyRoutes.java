@@ -6,12 +6,12 @@ import io.millrace.console.route.Routes;
 import io.millrace.console.route.Routes.Handler;
 import java.util.List;
 
-/** The proxy's routes. Each refuses the query parameters that it does not declare, and a body that it does not read. */
+/** The proxy's routes. Each rejects undeclared query parameters, and a body that it does not read. */
 final class ProxyRoutes {
 
     private final Routes routes = new Routes();
 
-    /** A route without a body. */
+    /** Adds a route without a body. */
     void on(String method, String path, Handler handler, String... parameters) {
         withBody(method, path, (call, variables) -> {
             Fields.of(call);
@@ -19,7 +19,7 @@ final class ProxyRoutes {
         }, parameters);
     }
 
-    /** A route whose handler reads the body, through {@link Fields}. */
+    /** Adds a route whose handler reads the body through {@link Fields}. */
     void withBody(String method, String path, Handler handler, String... parameters) {
         routes.on(method, path, (call, variables) -> {
             checkParameters(call, List.of(parameters));
@@ -43,7 +43,7 @@ final class ProxyRoutes {
         });
     }
 
-    /** A query parameter that is false if it is absent. */
+    /** Parses a boolean query parameter, which defaults to false. */
     static boolean flag(HttpCall call, String name) {
         String text = call.parameter(name).orElse("false");
         if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
@@ -52,10 +52,10 @@ final class ProxyRoutes {
         return Boolean.parseBoolean(text);
     }
 
-    /** A path segment that names a partition. */
+    /** Parses a path segment as a partition number. */
     static int partition(String segment) {
         if (!segment.matches("0*\\d{1,9}")) {
-            throw new ProxyError(ProxyError.NO_PARTITION, Fields.quoted(segment) + " is not the number of a partition");
+            throw new ProxyError(ProxyError.NO_PARTITION, Fields.quoted(segment) + " is not a partition number");
         }
         return Integer.parseInt(segment);
     }

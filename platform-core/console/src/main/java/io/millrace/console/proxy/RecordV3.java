@@ -7,7 +7,7 @@ import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
- * A record as version 3 sends it. Pure.
+ * A record of a v3 produce request. Pure.
  *
  * @param keyType null if the request has no key, and likewise {@code valueType}
  */
@@ -20,7 +20,7 @@ record RecordV3(ProducerRecord<byte[], byte[]> record, String keyType, String va
 
     private record Part(String type, byte[] bytes) { }
 
-    /** @throws ProxyError naming what is wrong with it */
+    /** @throws ProxyError naming the invalid field */
     static RecordV3 of(String topic, JsonNode json) {
         Fields fields = new Fields(json, "", ProxyError.BAD_REQUEST, "partition_id", "headers", "key", "value",
                 "timestamp");

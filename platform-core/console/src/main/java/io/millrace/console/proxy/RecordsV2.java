@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** Producing in version 2. A request is checked as a whole; once anything is sent, each record gets its own result. */
+/** The v2 produce routes. A request is validated as a whole; after that, each record gets its own result. */
 final class RecordsV2 {
 
     private final KafkaClients clients;
@@ -35,7 +35,7 @@ final class RecordsV2 {
                 (call, path) -> produce(call, path.getFirst(), ProxyRoutes.partition(path.get(1))));
     }
 
-    /** @param partition of the path; null if it names none */
+    /** @param partition the partition in the URL path; null if there is none */
     static List<ProducerRecord<byte[], byte[]>> parse(InputStream body, Format format, String topic, Integer partition)
             throws IOException {
         Fields request = new Fields(RequestParser.single(body, "key", "value"), "", ProxyError.INVALID, "records",
@@ -48,7 +48,7 @@ final class RecordsV2 {
                     format.bytes(record, "value")));
         }
         if (records.isEmpty()) {
-            throw request.invalid("records", "must be a list with at least one record in it");
+            throw request.invalid("records", "must be a list of at least one record");
         }
         return records;
     }
@@ -60,7 +60,7 @@ final class RecordsV2 {
         try {
             writer.require(partition);
         } catch (AuthorizationException _) {
-            // Each record reports it, as when only the right to write is missing.
+            // Each record reports the error, as it does when only the Write permission is missing.
         }
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         for (ProducerRecord<byte[], byte[]> record : records) {

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code POST /v3/clusters/ID/topics/NAME/records}: one record or many in a row, and a delivery report for each, in
- * the same order. A chunked request is answered while it lasts.
+ * {@code POST /v3/clusters/ID/topics/NAME/records}: takes one record or a stream of records, and returns a delivery
+ * report for each in the same order. The reports for a chunked request are streamed while it is still being read.
  */
 final class RecordsV3 {
 
@@ -62,7 +62,7 @@ final class RecordsV3 {
                 throw noRecord();
             }
             if (!isComplete) {
-                // A connection that is closed with unread input is reset, which can cost the client its reports.
+                // Closing a connection with unread input resets it, and the client could lose its reports.
                 call.body().transferTo(OutputStream.nullOutputStream());
             }
         } catch (IOException | HttpError e) {
@@ -84,10 +84,10 @@ final class RecordsV3 {
     }
 
     private static ProxyError noRecord() {
-        return new ProxyError(ProxyError.INVALID_PAYLOAD, "the request has no record in it");
+        return new ProxyError(ProxyError.INVALID_PAYLOAD, "the request contains no record");
     }
 
-    /** @return whether the body was read to its end; if not, the last report says why */
+    /** @return whether the body was read to its end; if not, the last report has the reason */
     private boolean produce(InputStream body, String topic, Reports reports) throws IOException, InterruptedException {
         TopicWriter writer = new TopicWriter(clients, limits, topic);
         ProxyError fatal;
@@ -98,7 +98,7 @@ final class RecordsV3 {
             }
             return true;
         } catch (JsonProcessingException e) {
-            fatal = new ProxyError(ProxyError.BAD_REQUEST, "this record is no JSON: " + e.getOriginalMessage());
+            fatal = new ProxyError(ProxyError.BAD_REQUEST, "this record is not valid JSON: " + e.getOriginalMessage());
         } catch (HttpError e) {
             fatal = new ProxyError(e.status(), e.getMessage());
         }
@@ -111,7 +111,7 @@ final class RecordsV3 {
             String topic) throws IOException, InterruptedException {
         try {
             RecordV3 parsed = RecordV3.of(topic, records.current());
-            // Not the record itself, whose bytes would be kept for as long as its report.
+            // Capture only the types, or the record's bytes would stay in memory as long as its report.
             String keyType = parsed.keyType();
             String valueType = parsed.valueType();
             return writer.send(parsed.record()).handle((written, thrown) -> thrown != null ? failure(thrown)

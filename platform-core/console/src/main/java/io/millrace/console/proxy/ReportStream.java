@@ -17,7 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
  */
 final class ReportStream implements AutoCloseable {
 
-    /** Beyond this many unread reports the request is not read further. */
+    /** Backpressure: reading the request pauses at this many unsent reports. */
     private static final int BACKLOG = 500_000;
     private static final CompletableFuture<byte[]> END = CompletableFuture.completedFuture(new byte[0]);
 
@@ -39,7 +39,7 @@ final class ReportStream implements AutoCloseable {
 
     /**
      * @param report never completes exceptionally
-     * @throws IOException if the client has gone
+     * @throws IOException if the client has disconnected
      */
     void add(CompletableFuture<? extends JsonNode> report) throws IOException, InterruptedException {
         if (failure != null) {

@@ -34,7 +34,7 @@ final class RequestParser implements AutoCloseable {
         this.payloads = payloads;
     }
 
-    /** The only value of a body; an empty object if there is none. */
+    /** Parses a body with a single value; an empty body yields an empty object. */
     static JsonNode single(InputStream body, String... payloads) throws IOException {
         try (RequestParser values = new RequestParser(body, Set.of(payloads))) {
             JsonNode value = values.parser.nextToken() == null ? NODES.nullNode() : values.current();
@@ -43,11 +43,11 @@ final class RequestParser implements AutoCloseable {
             }
             return value.isNull() ? NODES.objectNode() : value;
         } catch (JsonProcessingException e) {
-            throw new ProxyError(ProxyError.BAD_REQUEST, "the body is no JSON: " + e.getOriginalMessage());
+            throw new ProxyError(ProxyError.BAD_REQUEST, "the body is not valid JSON: " + e.getOriginalMessage());
         }
     }
 
-    /** Moves to the next value of a stream; the elements of an array at the top count as values of the stream. */
+    /** Moves to the next value of a stream. The elements of a top-level array count as values of the stream. */
     boolean advance() throws IOException {
         JsonToken token = parser.nextToken();
         while (token == JsonToken.END_ARRAY

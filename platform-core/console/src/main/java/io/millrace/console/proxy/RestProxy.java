@@ -7,7 +7,7 @@ import io.millrace.console.client.KafkaClients;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 
-/** The routes of Confluent's REST Proxy, by its public documentation, at the paths where its clients look for them. */
+/** The routes of Confluent's REST Proxy, implemented from its public documentation and served at the same paths. */
 public final class RestProxy implements HttpResource, AutoCloseable {
 
     private final ProxyRoutes routes = new ProxyRoutes();

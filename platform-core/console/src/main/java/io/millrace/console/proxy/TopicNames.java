@@ -7,10 +7,10 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicListing;
 
-/** What the topic lists of both versions show. */
+/** Selects the topics that the v2 and v3 topic lists show. */
 final class TopicNames {
 
-    /** The query parameter that asks for the internal topics in place of the others. */
+    /** The query parameter that lists the internal topics instead of the others. */
     static final String INTERNAL = "internal";
 
     private TopicNames() { }

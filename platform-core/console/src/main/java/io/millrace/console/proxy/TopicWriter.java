@@ -17,12 +17,12 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.header.Header;
 
 /**
- * Sends the records of one request to a topic, in order. Each record succeeds or fails by itself, and one that cannot
- * be written neither waits for a timeout nor holds up others. Not thread-safe.
+ * Sends the records of one request to a topic, in order. Each record succeeds or fails individually. A record that
+ * cannot be written fails fast and does not delay the others. Not thread-safe.
  */
 final class TopicWriter {
 
-    /** More than a batch's header and a record's own fields take. */
+    /** An upper bound for the batch header plus the record's own fields. */
     private static final int RECORD_OVERHEAD = 128;
     private static final int HEADER_OVERHEAD = 10;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -46,7 +46,7 @@ final class TopicWriter {
     }
 
     /**
-     * Creates the topic if the cluster does that for producers.
+     * Checks that the topic and the partition exist. Creates the topic if the cluster auto-creates topics.
      *
      * @param partition null for any
      * @throws KafkaException if the topic cannot be found
@@ -71,7 +71,7 @@ final class TopicWriter {
     }
 
     private void lookUp() throws InterruptedException {
-        // A failed look-up takes seconds, which not every record is to spend.
+        // A failed lookup takes seconds, so its result is reused for the following records.
         if (lookupFailure != null && System.nanoTime() - failedAt < RETRY_NANOS) {
             throw lookupFailure;
         }
@@ -88,7 +88,7 @@ final class TopicWriter {
         try {
             return clients.producer().partitionsFor(topic).size();
         } catch (TimeoutException _) {
-            // The producer says the same of a missing topic and of a busy cluster that is still creating it.
+            // The producer times out both for a missing topic and while a busy cluster is still creating it.
             return describePartitionCount();
         }
     }
@@ -109,7 +109,7 @@ final class TopicWriter {
         }
     }
 
-    /** A user who may write nowhere is refused a producer id, which the producer reports in other words, or wrapped. */
+    /** A user without any Write ACL is denied a producer id, which the producer reports as a different error. */
     private Exception translate(Exception failure) {
         boolean isDenied = failure instanceof ClusterAuthorizationException
                 || failure.getCause() instanceof AuthorizationException;
@@ -131,8 +131,8 @@ final class TopicWriter {
     }
 
     /**
-     * Kafka's producer splits a refused batch until it expires if a small record shares it with one that is too large.
-     * A batch of one record is refused at once.
+     * If a small record shares a batch with an oversized one, Kafka's producer splits and retries the batch until it
+     * expires. A batch of one record is rejected immediately.
      */
     private CompletableFuture<RecordMetadata> sendUnbatched(ProducerRecord<byte[], byte[]> record, long size, int limit)
             throws InterruptedException {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Topics and brokers of version 2. */
+/** The v2 routes for topics and brokers. */
 final class TopicsV2 {
 
     private static final String PARTITION = "/topics/*/partitions/*";

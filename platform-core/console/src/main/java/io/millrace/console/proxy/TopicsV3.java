@@ -22,7 +22,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Clusters and topics of version 3. */
+/** The v3 routes for clusters and topics. */
 final class TopicsV3 {
 
     private static final String CLUSTER = "/v3/clusters/*";
@@ -113,7 +113,7 @@ final class TopicsV3 {
         try {
             topic = topic(call, name, false, KafkaClients.await(result.replicationFactor(name)), KafkaClients.await(result.numPartitions(name)));
         } catch (ApiException _) {
-            // The cluster tells these only to a user who may read the topic's settings.
+            // The cluster returns these only to a user with DescribeConfigs on the topic.
             topic = topic(call, name, false, Math.max(0, request.topic().replicationFactor()), Math.max(0, request.topic().numPartitions()));
         }
         return new HttpAnswer(request.validateOnly() ? 200 : 201, Map.of("Content-Type", "application/json", "Location", cluster.url(call, "topics", name)), Json.bytes(topic));
@@ -121,7 +121,7 @@ final class TopicsV3 {
 
     private HttpAnswer delete(String id, String topic) throws InterruptedException {
         cluster.check(id);
-        // The built-in broker refuses by itself.
+        // The built-in broker rejects this itself.
         if (clients.broker().isForeign() && clients.platformTopics().contains(topic)) {
             throw new ProxyError(ProxyError.KAFKA_BAD_REQUEST, "topic " + topic + " is internal and cannot be deleted: it holds the state of this node's group");
         }

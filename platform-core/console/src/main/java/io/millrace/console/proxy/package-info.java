@@ -1,2 +1,5 @@
-/** Records over HTTP by the routes of Confluent's REST Proxy: records, topics and groups of its version 3, all of its version 2 that needs no schemas. */
+/**
+ * A REST proxy compatible with Confluent's: the v3 routes for records, topics and groups, and all v2 routes that need
+ * no schema registry.
+ */
 package io.millrace.console.proxy;

@@ -12,7 +12,7 @@ import io.millrace.api.http.HttpError;
 import java.io.IOException;
 import java.util.Map;
 
-/** Bodies of requests and answers. Numbers keep all their digits. */
+/** JSON request and response bodies. Numbers keep all their digits. */
 public final class Json {
 
     public static final ObjectMapper MAPPER = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -40,7 +40,7 @@ public final class Json {
         }
     }
 
-    /** An object, perhaps an empty one if nothing was sent. */
+    /** Parses the body as an object. An empty body yields an empty object. */
     public static ObjectNode body(HttpCall call) throws IOException {
         try {
             JsonNode body = MAPPER.readTree(call.body());
@@ -51,25 +51,25 @@ public final class Json {
                 return object;
             }
         } catch (JsonProcessingException e) {
-            throw new HttpError(400, "the body is no JSON: " + e.getOriginalMessage());
+            throw new HttpError(400, "the body is not valid JSON: " + e.getOriginalMessage());
         }
         throw new HttpError(400, "the body must be a JSON object");
     }
 
-    /** @throws HttpError unless there is such a text, which is not empty */
+    /** @throws HttpError unless the field is a non-blank string */
     public static String text(JsonNode object, String field) {
         JsonNode value = object.path(field);
         if (!value.isTextual() || value.textValue().isBlank()) {
-            throw new HttpError(422, field + " must be given, as a text");
+            throw new HttpError(422, field + " is required and must be a string");
         }
         return value.textValue();
     }
 
-    /** @throws HttpError unless it is a whole number from 0 on */
+    /** @throws HttpError unless the field is a non-negative integer */
     public static long number(JsonNode object, String field) {
         JsonNode value = object.path(field);
         if (!value.isIntegralNumber() || !value.canConvertToLong() || value.longValue() < 0) {
-            throw new HttpError(422, field + " must be a whole number from 0 on, not " + (value.isMissingNode() ? "missing" : value));
+            throw new HttpError(422, field + " must be a non-negative integer, not " + (value.isMissingNode() ? "missing" : value));
         }
         return value.longValue();
     }

@@ -12,7 +12,7 @@ public final class Routes {
 
     public interface Handler {
 
-        /** @param variables what the path has in place of each star */
+        /** @param variables the path segments that matched the wildcards */
         HttpAnswer handle(HttpCall call, List<String> variables) throws Exception;
     }
 
@@ -43,7 +43,7 @@ public final class Routes {
 
     private final List<Route> routes = new ArrayList<>();
 
-    /** @param path with a star for any segment; of two that fit the earlier one answers */
+    /** @param path {@code *} matches any segment; the first matching route wins */
     public Routes on(String method, String path, Handler handler) {
         routes.add(new Route(method, List.of(path.substring(1).split("/")), handler));
         return this;
@@ -60,7 +60,7 @@ public final class Routes {
             }
         }
         String path = "/" + String.join("/", call.path());
-        throw methods.isEmpty() ? new HttpError(404, "nothing is served at " + path)
-                : new HttpError(405, "method " + call.method() + " is not served at " + path + "; " + String.join(" and ", methods) + " are");
+        throw methods.isEmpty() ? new HttpError(404, "no resource at " + path)
+                : new HttpError(405, "method " + call.method() + " is not allowed at " + path + "; use " + String.join(" or ", methods));
     }
 }

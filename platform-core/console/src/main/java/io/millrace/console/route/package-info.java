@@ -1,2 +1,2 @@
-/** What is served at which path, and JSON. */
+/** Request routing and JSON helpers. */
 package io.millrace.console.route;

@@ -14,12 +14,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 
-/** A topic in memory, with consumers that return records from where they seek to, as with a broker. */
+/** An in-memory topic whose consumers return records from the seek position, as a broker does. */
 record InMemoryLog(Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> records, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
 
     static final String TOPIC = "orders";
 
-    /** One to four partitions whose timestamps are in no order. Keys are numbers below 50. */
+    /** Creates one to four partitions with unordered timestamps. Keys are numbers below 50. */
     static InMemoryLog random(Random random) {
         InMemoryLog log = new InMemoryLog(new HashMap<>(), new HashMap<>(), new HashMap<>());
         int partitions = 1 + random.nextInt(4);

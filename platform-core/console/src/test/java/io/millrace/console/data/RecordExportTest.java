@@ -37,7 +37,7 @@ class RecordExportTest {
         JsonNode chunk;
         do {
             chunk = RecordExport.chunk(log.consumer(), selection, cursor, until, chars, System.nanoTime() + Duration.ofSeconds(30).toNanos());
-            assertThat(chunk.path("lines").asText().length()).as("at most one line more than asked for").isLessThan(chars + 200);
+            assertThat(chunk.path("lines").asText().length()).as("at most one line over the limit").isLessThan(chars + 200);
             for (String line : chunk.path("lines").asText().lines().toList()) {
                 lines.add(Json.MAPPER.readTree(line));
             }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Pages of a topic's records, one after the other, as somebody turns them. */
+/** Paging through a topic's records in both directions. */
 @Tag(Suite.SEEDED)
 class ScanTest {
 

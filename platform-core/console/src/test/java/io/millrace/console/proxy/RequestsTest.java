@@ -49,7 +49,7 @@ class RequestsTest {
                 .isInstanceOfSatisfying(ProxyError.class, error -> assertThat(error.code()).isEqualTo(code));
     }
 
-    /** Compact JSON, with a tab wherever white space may stand. */
+    /** Compact JSON, with a tab wherever whitespace is allowed. */
     private static String value(Random random, int depth) {
         int kind = random.nextInt(depth == 0 ? 1 : 3);
         if (kind == 0) {
