@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** ACLs on a broker that is as lenient as one with an authorizer can be. */
+/** Tests ACLs on a broker with the most lenient authorizer settings. */
 class AclsTest {
 
     private static final String HOST = "192.0.2.7";
@@ -63,7 +63,7 @@ class AclsTest {
         root.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
     }
 
-    /** Each as {@code ALLOW User:ann HOST READ TOPIC orders}; a name longer than a star that ends in one is a prefix. */
+    /** Creates ACLs from lines like {@code ALLOW User:ann HOST READ TOPIC orders}. A name like {@code a*} is a prefix. */
     private static void acls(String... lines) throws Exception {
         root.createAcls(Stream.of(lines).map(line -> line.split(" ")).map(words -> {
             boolean isPrefix = words[5].length() > 1 && words[5].endsWith("*");
@@ -85,7 +85,7 @@ class AclsTest {
 
     @Test
     void withoutALoginOnlyAnAclThatNamesTheAnonymousUserCounts() throws Exception {
-        assertThat(anonymousMay("DESCRIBE")).as("as a super user, where there is no ACL").isFalse();
+        assertThat(anonymousMay("DESCRIBE")).as("as a super user, without any ACL").isFalse();
         acls("ALLOW User:* * ALL CLUSTER kafka-cluster");
         assertThat(anonymousMay("DESCRIBE")).isFalse();
         acls("ALLOW User:ANONYMOUS * DESCRIBE CLUSTER kafka-cluster");
@@ -155,8 +155,8 @@ class AclsTest {
         assertThat(broker.access().removeUser("temp")).isTrue();
         assertThat(may("User:temp", "READ", "salaries")).as("the next user of that name").isFalse();
         assertThat(may("User:bob", "READ", "salaries")).as("the topic that lost its only ACL").isFalse();
-        assertThat(may("User:temp", "READ", "news")).as("what was denied").isFalse();
-        assertThat(broker.access().removeUser("temporary")).as("one who logs in by a token").isFalse();
+        assertThat(may("User:temp", "READ", "news")).as("the topic that was denied").isFalse();
+        assertThat(broker.access().removeUser("temporary")).as("a user who authenticates with a token").isFalse();
         assertThat(may("User:temporary", "READ", "stock")).isTrue();
     }
 

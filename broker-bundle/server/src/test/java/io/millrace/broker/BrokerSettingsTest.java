@@ -61,7 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One broker whose settings all differ from their defaults. Each test shows what one of them does. */
+/** Runs one broker with non-default settings. Each test checks the effect of one setting. */
 @Timeout(60)
 class BrokerSettingsTest {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the settings of compaction change in the work on one log. */
+/** Checks the effect of the log cleaner's settings on the compaction of one log. */
 @Timeout(60)
 class CleanerEffectsTest {
 
@@ -99,7 +99,7 @@ class CleanerEffectsTest {
         log = store.create(List.of(new TopicPartition("table", 0)), new Uuid(1, 1), LogConfig.of(topic)).getFirst();
     }
 
-    /** The records are two hours old. */
+    /** Appends records with timestamps that are two hours old. */
     private void write(int keys) throws InterruptedException {
         for (int key = 0; key < keys; key++) {
             SimpleRecord record = new SimpleRecord(System.currentTimeMillis() - 7_200_000, ("key-" + key).getBytes(UTF_8), new byte[1]);
@@ -109,7 +109,7 @@ class CleanerEffectsTest {
         log.awaitDurable(log.endOffset());
     }
 
-    /** @return the passes so far */
+    /** Runs the cleaner and returns its total number of passes. */
     private long clean() throws InterruptedException {
         cleaner.cleanNow();
         return cleaner.status().cleanings();

@@ -10,10 +10,10 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the configuration makes of listeners. Nothing is opened. */
+/** Tests how listeners are derived from the configuration. Opens no sockets. */
 class ClientListenerTest {
 
-    /** @param settings with spaces between them */
+    /** @param settings {@code name=value} pairs, separated by spaces */
     private static BrokerConfig config(String settings) {
         Map<String, String> values = new HashMap<>();
         for (String setting : settings.split(" ")) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is kept to where clients log in, whichever way they come. */
+/** On a secured broker, quotas, ACLs and the audit log apply to network clients and in-process clients alike. */
 @Timeout(60)
 class ClosedBrokerTest {
 
@@ -67,7 +67,7 @@ class ClosedBrokerTest {
         broker.close();
     }
 
-    /** Those who come by HTTP have clients like this one. */
+    /** Returns the settings of an in-process client, such as those that serve HTTP requests. */
     private static Map<String, Object> inProcess(String principal) {
         return new HashMap<>(broker.clientSettings(principal));
     }
@@ -77,7 +77,7 @@ class ClosedBrokerTest {
                 "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + user + "\" password=\"of-" + user + "\";"));
     }
 
-    /** @return for how long a client was held back, in milliseconds */
+    /** Produces a record and returns the client's throttle time in milliseconds. */
     private static double throttled(Map<String, Object> client) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
             producer.send(new ProducerRecord<>("orders", new byte[60_000])).get();
@@ -99,8 +99,8 @@ class ClosedBrokerTest {
         assertThat(throttled(inProcess("User:ann"))).isPositive();
         assertThat(throttled(overTheNetwork("bob"))).isZero();
         quota(null, 10_000.0);
-        assertThat(throttled(inProcess("User:bob"))).as("the quota of everybody").isPositive();
-        assertThat(throttled(inProcess("Job:bob"))).as("is not for the platform's own").isZero();
+        assertThat(throttled(inProcess("User:bob"))).as("the default user quota applies").isPositive();
+        assertThat(throttled(inProcess("Job:bob"))).as("the default user quota does not apply to jobs").isZero();
         quota(null, null);
     }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The way of docs/security.md from a cluster that lets everybody in to one whose clients log in, while it serves. */
+/** Follows the procedure of docs/security.md that secures an unsecured cluster without downtime. */
 @Timeout(240)
 @Tag(Suite.FAULTS)
 class ClosingOpenClusterTest {
@@ -68,7 +68,7 @@ class ClosingOpenClusterTest {
         }
     }
 
-    /** Whether all that there is is on all nodes that there are. */
+    /** Returns whether all started nodes are registered and every partition has a full ISR. */
     private boolean isWhole(Admin admin) throws Exception {
         long there = IntStream.range(0, NODES).filter(node -> nodes[node] != null).count();
         Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
@@ -76,12 +76,12 @@ class ClosingOpenClusterTest {
                 .map(TopicDescription::partitions).flatMap(List::stream).allMatch(partition -> partition.isr().size() == Math.min(there, partition.replicas().size()));
     }
 
-    /** In the process of a node, such as a connector. */
+    /** Returns the settings of an in-process client of the node, such as a connector. */
     private Map<String, Object> client(int node, String principal) {
         return new HashMap<>(nodes[node].clientSettings(principal));
     }
 
-    /** One transaction over all partitions, whose leaders and coordinators are different nodes. */
+    /** Writes one transaction to all partitions, whose leaders and coordinators are on different nodes. */
     private void send(String who, Map<String, Object> client) {
         client.put("transactional.id", who);
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
@@ -115,7 +115,7 @@ class ClosingOpenClusterTest {
         try (Admin admin = Admin.create(client(0, "Platform:test"))) {
             admin.createTopics(List.of(new NewTopic("orders", PARTITIONS, (short) NODES))).all().get();
         }
-        // As 'millrace secure' leaves it beside the first node's data.
+        // The file that 'millrace secure' writes next to the first node's data.
         ScramMechanism mechanism = ScramMechanism.SCRAM_SHA_512;
         Path users = Files.writeString(folder.resolve("first-users.properties"), mechanism.mechanismName() + "\\ shop="
                 + ScramCredentialUtils.credentialToString(new ScramFormatter(mechanism).generateCredential("secret", 4096)) + "\n");

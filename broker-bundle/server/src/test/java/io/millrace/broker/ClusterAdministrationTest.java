@@ -46,7 +46,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What administrators ask of three nodes. The right answers are those of three brokers of Apache Kafka 4.4. Isolated, since the tests name leaders, which a starved node loses. */
+/**
+ * Tests admin requests on three nodes. The expected responses are those of three Apache Kafka 4.4 brokers. Isolated,
+ * because the tests depend on specific leaders, and a node that is starved of CPU loses its leadership.
+ */
 @Isolated
 @Timeout(120)
 class ClusterAdministrationTest {
@@ -76,7 +79,7 @@ class ClusterAdministrationTest {
         NODES.forEach(BrokerServer::close);
     }
 
-    /** As {@code kafka-replica-verification} reads them: each up to its own high watermark. */
+    /** Reads each replica up to its own high watermark, as {@code kafka-replica-verification} does. */
     @Test
     void everyReplicaShowsAllThatIsCommittedThoughNothingFollowsIt() throws Exception {
         TopicPartition partition = written("verified", ALL, "value");
@@ -91,7 +94,7 @@ class ClusterAdministrationTest {
     void aConsumerIsServedByTheLeaderOnly() throws Exception {
         TopicPartition partition = written("consumed", List.of(1, 2), "value");
         assertThat(Errors.forCode(fetch(2, FetchRequest.ORDINARY_CONSUMER_ID, partition, 0).errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-        assertThat(Errors.forCode(replica(3, partition, 0).errorCode())).as("where there is no replica").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        assertThat(Errors.forCode(replica(3, partition, 0).errorCode())).as("on a node without a replica").isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
@@ -137,7 +140,7 @@ class ClusterAdministrationTest {
         alter(new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()), "leader.replication.throttled.replicas", "*");
         alter(leader, "leader.replication.throttled.rate", "1");
         admin.alterPartitionReassignments(move(partition, List.of(1, 2))).all().get();
-        // At this rate its first batch is a debt of a week.
+        // At this rate, the first batch uses up the quota for a week.
         await(() -> replica(2, partition, 0).highWatermark() > 0);
         assertThat(replica(2, partition, 0).highWatermark()).isLessThan(RECORDS);
 
@@ -165,7 +168,7 @@ class ClusterAdministrationTest {
                 .allSatisfy((_, node) -> assertThat(node.endpoints()).singleElement().satisfies(endpoint -> assertThat(endpoint.host()).isEqualTo("127.0.0.1")));
     }
 
-    /** Returns when all nodes know of it. */
+    /** Creates a topic, waits until all nodes know it, and writes records to it. */
     private static TopicPartition written(String topic, List<Integer> replicas, String value) throws Exception {
         TopicPartition partition = new TopicPartition(topic, 0);
         admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)))).all().get();
@@ -184,7 +187,7 @@ class ClusterAdministrationTest {
         return Map.of(partition, Optional.of(new NewPartitionReassignment(replicas)));
     }
 
-    /** @param value null removes it */
+    /** @param value null removes the setting */
     private static void alter(ConfigResource resource, String key, String value) throws Exception {
         admin.incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(new ConfigEntry(key, value), value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET))))
                 .all().get();

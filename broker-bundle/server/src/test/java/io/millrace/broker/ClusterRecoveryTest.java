@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The procedures of docs/cluster-recovery.md. */
+/** Tests the procedures of docs/cluster-recovery.md. */
 @Timeout(240)
 class ClusterRecoveryTest {
 
@@ -58,7 +58,7 @@ class ClusterRecoveryTest {
         }
     }
 
-    /** It may learn of it during its start or right after; it does not start a second time. */
+    /** The node may learn of its exclusion during startup or just after it. A second start must fail. */
     private static void assertExcluded(RestartableNodes nodes, int node, String advice) throws Exception {
         try {
             CountDownLatch excluded = new CountDownLatch(1);

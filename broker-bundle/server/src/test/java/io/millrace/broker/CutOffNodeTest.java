@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that does not agree with the others, as when its disk is full or its cable is out. */
+/** Tests a node that has lost contact with the metadata quorum, as when its disk is full or its network is down. */
 @Timeout(60)
 class CutOffNodeTest {
 
@@ -30,7 +30,7 @@ class CutOffNodeTest {
 
     @Test
     void sendsClientsToAnotherOneForWhatHasToBeAgreedOn() throws Exception {
-        // What becomes of the other one's metadata is its own affair here: it only has to be asked.
+        // The other node's metadata is independent here. The test only checks that it gets the request.
         try (CoordinatedBroker other = new CoordinatedBroker(Files.createDirectory(folder.resolve("other")), 0, Map.of())) {
             Path data = Files.createDirectory(folder.resolve("cut-off"));
             List<MetadataRecord> records = new ArrayList<>();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One disk has less than it had. The real log, replica and controller code must keep every acknowledged record. */
+/** One node's disk loses data. The real log, replica and controller code must keep every acknowledged record. */
 @Timeout(180)
 class DamagedReplicasTest {
 
@@ -195,7 +195,7 @@ class DamagedReplicasTest {
             cluster.start(2);
             await(() -> !compact(cluster).contains("erased"));
 
-            // That copy was in sync when the tombstone went.
+            // This backup's replica was in the ISR when the tombstone was removed.
             cluster.stop(2);
             cluster.restore(2, backup);
             cluster.start(2);
@@ -228,7 +228,7 @@ class DamagedReplicasTest {
         }
     }
 
-    /** Rolls the segment and compacts the leader's log. @return its content */
+    /** Rolls the segment, compacts the leader's log and returns its content. */
     private static String compact(RestartableCluster cluster) throws Exception {
         cluster.write("table", "other", "value");
         cluster.node(1).cleaner().orElseThrow().cleanNow();

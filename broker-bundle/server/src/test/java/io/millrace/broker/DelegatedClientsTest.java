@@ -22,7 +22,7 @@ import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka's own client with delegation tokens. */
+/** Tests delegation tokens with Kafka's own client. */
 class DelegatedClientsTest {
 
     private static final KafkaPrincipal ANN = new KafkaPrincipal("User", "ann");
@@ -66,7 +66,7 @@ class DelegatedClientsTest {
         try (BrokerServer broker = start()) {
             try (Admin delegate = client(broker, token)) {
                 assertThat(delegate.describeCluster().clusterId().get()).isEqualTo(broker.clusterId());
-                assertThatThrownBy(() -> delegate.createDelegationToken().delegationToken().get()).as("a token does not beget others")
+                assertThatThrownBy(() -> delegate.createDelegationToken().delegationToken().get()).as("a token cannot create other tokens")
                         .hasCauseInstanceOf(UnsupportedByAuthenticationException.class);
             }
             try (Admin guess = client(broker, token.tokenInfo().tokenId(), "guessed", true)) {

@@ -17,7 +17,10 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An answer with a field that its version lacks cannot be written, and the connection ends instead. Only older clients would notice. */
+/**
+ * A response with a field that its version lacks cannot be serialized, and the broker closes the connection instead.
+ * Only older clients would notice, so this test sends every request in every version.
+ */
 class EveryVersionTest {
 
     @TempDir
@@ -48,7 +51,7 @@ class EveryVersionTest {
             MessageUtil.toByteBufferAccessor(row.request(), version);
             return version >= row.api().oldestVersion();
         } catch (RuntimeException _) {
-            // It has a field or a null for which the version has no room.
+            // The request has a field or a null that this version does not support.
             return false;
         }
     }

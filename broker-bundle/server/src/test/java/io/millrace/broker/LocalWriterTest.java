@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What writes in the broker's process is held to what holds for clients. */
+/** The in-process writer is subject to the same rules as network clients. */
 @Timeout(60)
 class LocalWriterTest {
 
@@ -80,9 +80,9 @@ class LocalWriterTest {
                     batch(new TopicPartition("orders", 0), producer, 0, "d")), PATIENCE).get();
             assertThat(answers).extracting(Appended::error).containsExactly((short) 0, Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), (short) 0);
             assertThat(writer.append(List.of(batch(ORDERS, producer, 2, "e")), PATIENCE).get()).singleElement().extracting(Appended::baseOffset).isEqualTo(2L);
-            assertThat(writer.append(List.of(batch(ORDERS, producer, 2, "e")), PATIENCE).get()).as("the same again").singleElement()
+            assertThat(writer.append(List.of(batch(ORDERS, producer, 2, "e")), PATIENCE).get()).as("a duplicate batch").singleElement()
                     .extracting(Appended::baseOffset).isEqualTo(2L);
-            assertThat(writer.append(List.of(batch(ORDERS, producer, 4, "f")), PATIENCE).get()).as("one is missing").singleElement()
+            assertThat(writer.append(List.of(batch(ORDERS, producer, 4, "f")), PATIENCE).get()).as("a sequence gap").singleElement()
                     .extracting(Appended::error).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
             Producer next = writer.end(producer, true).get();
             assertThat(next.epoch()).isGreaterThan(producer.epoch());
@@ -120,7 +120,7 @@ class LocalWriterTest {
             for (CompletableFuture<?> one : sent) {
                 one.get();
             }
-            // Two windows' worth goes at once, the rest at the rate; a slow machine only takes longer.
+            // The quota of two windows is a burst, and the rest is throttled. A slow machine only takes longer.
             assertThat((System.nanoTime() - began) / 1e9).isGreaterThan((50 * 10_000 - 3 * 100_000) / 100_000.0);
             assertThat(Measured.of(broker, "kafka_server_produce_throttle_time")).isPositive();
             assertThat(Measured.of(broker, "millrace_request_seconds")).isGreaterThan(requests + 50);

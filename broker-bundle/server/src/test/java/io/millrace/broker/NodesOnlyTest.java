@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever nodes ask of each other, a node whose clients log in answers to nodes of its cluster alone. */
+/** A secured node accepts peer requests only from nodes of its own cluster. */
 @Timeout(60)
 class NodesOnlyTest {
 
@@ -61,7 +61,7 @@ class NodesOnlyTest {
     private static String peers;
     private static final Map<String, Recognition> STRANGERS = new LinkedHashMap<>();
 
-    /** Who asks, and for what: a kind of connection, or one of the calls. */
+    /** A caller and its request: a kind of connection, or one of the peer calls. */
     record Row(String who, Hello.Purpose purpose, Call call) {
     }
 
@@ -73,13 +73,13 @@ class NodesOnlyTest {
         settings.putAll(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "super.users", "User:root"));
         broker = BrokerServer.start(BrokerConfig.with(folder.resolve("data"), settings));
         member = with(node, node);
-        STRANGERS.put("who does not encrypt", Recognition.NONE);
-        STRANGERS.put("who has no certificate", new Nameless());
+        STRANGERS.put("a caller without TLS", Recognition.NONE);
+        STRANGERS.put("a caller without a certificate", new Nameless());
         STRANGERS.put("a client with a certificate", with(authority.sign("shop", "shop"), node));
-        STRANGERS.put("a node that expired", with(authority.sign("old", NODE, "-startdate", "-10d", "-validity", "5"), node));
-        STRANGERS.put("a node of another authority", with(new TestAuthority(folder.resolve("theirs")).sign("node", NODE), node));
+        STRANGERS.put("a node with an expired certificate", with(authority.sign("old", NODE, "-startdate", "-10d", "-validity", "5"), node));
+        STRANGERS.put("a node of another CA", with(new TestAuthority(folder.resolve("theirs")).sign("node", NODE), node));
         try (PeerStream client = PeerServer.call(PeerLinks.parse(broker.advertised()), hello(Hello.Purpose.CALLS), member)) {
-            throw new AssertionError("a listener for clients serves nodes: " + client);
+            throw new AssertionError("a client listener accepted a peer connection: " + client);
         } catch (ElsewhereException known) {
             peers = known.address();
         }
@@ -116,10 +116,10 @@ class NodesOnlyTest {
                 assertThatThrownBy(() -> links.ask(peers, row.call, new byte[64], 10_000).get()).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(IOException.class);
             }
         }
-        assertThat(broker.shared().isShared()).as("whether it took somebody for a node").isFalse();
+        assertThat(broker.shared().isShared()).as("whether it accepted a caller as a node").isFalse();
     }
 
-    /** In a data folder of its own: whoever asks for that makes the node one of several. */
+    /** Uses a separate data directory, because a join request turns a single node into a cluster member. */
     @Test
     void isAnsweredToNodes() throws Exception {
         Map<String, String> settings = new HashMap<>(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "ssl.certificate", folder.resolve("ours/node.crt").toString(), "ssl.key",
@@ -133,14 +133,14 @@ class NodesOnlyTest {
             try (KafkaCall call = KafkaCall.over(stream)) {
                 WriteTxnMarkersResponse marked = (WriteTxnMarkersResponse) call.send(new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData())
                         .build(ApiKeys.WRITE_TXN_MARKERS.latestVersion()), Duration.ofSeconds(10));
-                assertThat(marked.data().markers()).as("a request that takes the right of a node").isEmpty();
+                assertThat(marked.data().markers()).as("a request that needs a node's permissions").isEmpty();
             }
         }
     }
 
     @Test
     void whoIsRefusedLearnsTheMend() {
-        assertThatThrownBy(() -> Joining.ask(broker.advertised(), STRANGERS.get("a node that expired"))).hasMessageContaining("this node's certificate has expired")
+        assertThatThrownBy(() -> Joining.ask(broker.advertised(), STRANGERS.get("a node with an expired certificate"))).hasMessageContaining("this node's certificate has expired")
                 .hasMessageContaining("millrace secure --node");
         Map<String, String> theirs = Map.of("ssl.certificate", folder.resolve("theirs/node.crt").toString(), "ssl.key", folder.resolve("theirs/node.key").toString());
         assertThatThrownBy(() -> Joining.ask(broker.advertised(), with(theirs, theirs))).hasMessageContaining("is of another authority than this node's")
@@ -149,7 +149,7 @@ class NodesOnlyTest {
                 .hasMessageContaining("millrace secure --node");
     }
 
-    /** Encrypts, trusts everybody, and says nothing of itself. */
+    /** Uses TLS, trusts every server, and sends no certificate. */
     private static final class Nameless implements Recognition {
 
         @Override
@@ -165,12 +165,12 @@ class NodesOnlyTest {
                 context.init(null, new TrustManager[] {new X509TrustManager() {
                     @Override
                     public void checkClientTrusted(X509Certificate[] chain, String type) {
-                        // Everybody.
+                        // Trusts every certificate.
                     }
 
                     @Override
                     public void checkServerTrusted(X509Certificate[] chain, String type) {
-                        // Everybody.
+                        // Trusts every certificate.
                     }
 
                     @Override

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What the settings of OAUTHBEARER change in which tokens are accepted. Isolated because of Kafka's system property. */
+/** Checks how the OAUTHBEARER settings affect which tokens are accepted. Isolated because of Kafka's system property. */
 @Tag(Suite.COMPAT)
 @Isolated
 @Timeout(60)
@@ -101,7 +101,7 @@ class OAuthSettingsTest {
     @Test
     void aKeyThatTheProviderWithdrewEndsWithTheNextRefresh() throws Exception {
         AtomicReference<RsaJsonWebKey> published = new AtomicReference<>(key);
-        // Never stopped: the validator asks it until the JVM ends, and must not reach whoever gets the port next.
+        // Never stopped: the validator polls it until the JVM exits, and must not reach the next user of the port.
         HttpServer provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
             try (exchange) {
                 byte[] keys = new JsonWebKeySet(published.get()).toJson().getBytes(UTF_8);

@@ -48,7 +48,7 @@ class PlatformTopicsTest {
                             .isInstanceOf(PolicyViolationException.class);
                 }
                 alter(admin, CONFIGS, OpType.SET, "max.message.bytes", "2000000").get();
-                // One that an earlier release let lose its compaction can be repaired.
+                // A topic that lost its compaction under an earlier release can be repaired.
                 alter(admin, "connect-offsets", OpType.SET, POLICY, "compact").get();
             }
         }

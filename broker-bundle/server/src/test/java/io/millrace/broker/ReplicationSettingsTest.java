@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the settings of replication do in a cluster of three nodes, at each level at which they can be set. */
+/** Checks the effect of replication settings in a three-node cluster, at each level at which they can be set. */
 @Tag(Suite.COMPAT)
 @Timeout(180)
 class ReplicationSettingsTest {
@@ -61,7 +61,7 @@ class ReplicationSettingsTest {
         nodes.values().forEach(BrokerServer::close);
     }
 
-    /** Node 1 leads, node 2 follows. At a byte per second the first batch that is sent is a debt of a week. */
+    /** Node 1 leads and node 2 follows. At one byte per second, the first batch uses up the quota for a week. */
     @ParameterizedTest
     @CsvSource({
         "1, leader.replication.throttled.rate, leader.replication.throttled.replicas",
@@ -138,7 +138,7 @@ class ReplicationSettingsTest {
         await(() -> nodes.values().stream().allMatch(node -> node.topicId(topic).isPresent()));
     }
 
-    /** Fills a topic on node 1 and begins to copy it to node 2. */
+    /** Fills a topic on node 1 and starts reassigning it to node 2. */
     private void move(String topic, Map<String, String> config) throws Exception {
         create(topic, List.of(1), config);
         try (KafkaProducer<String, String> producer = new TestClients(nodes.get(1)).producer()) {
@@ -149,7 +149,7 @@ class ReplicationSettingsTest {
         admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), Optional.of(new NewPartitionReassignment(List.of(1, 2))))).all().get();
     }
 
-    /** A topic of the same size that begins to move later overtakes it. */
+    /** Checks that an unthrottled topic of the same size, whose reassignment starts later, finishes first. */
     private void assertThrottled(String topic, String unlisted) throws Exception {
         await(() -> replicated(topic) > 0);
         move(unlisted, Map.of());

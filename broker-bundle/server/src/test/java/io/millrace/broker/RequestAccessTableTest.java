@@ -19,14 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Sends every Kafka request without a login, as a user without ACLs, as a reader and as an administrator, under each
+ * Sends every Kafka request unauthenticated, as a user without ACLs, as a reader and as an administrator, under each
  * authorizer setting. The table is that of {@link RightsOfRequestsTest}, which fails on an API that has no row.
  */
 class RequestAccessTableTest {
 
     private static final Set<ApiKeys> BEFORE_LOGIN =
             EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
-    /** What {@code user add --read orders} grants, and the Describe that follows from it. */
+    /** The permissions that {@code user add --read orders} grants, and the Describe that they imply. */
     private static final Predicate<String> OF_READER = right -> right.matches("(READ|DESCRIBE) (TOPIC orders|GROUP .*)");
 
     enum Setting {
@@ -57,12 +57,12 @@ class RequestAccessTableTest {
                     "User:reader", setting.ofEveryUser.or(OF_READER), "User:root", _ -> true);
             for (Row row : RightsOfRequestsTest.rows().toList()) {
                 if (!BEFORE_LOGIN.contains(row.api()) && isAnsweredWithoutLogin(broker, row)) {
-                    wrong.add(row + " is answered without a login");
+                    wrong.add(row + " is served without authentication");
                 }
                 for (Map.Entry<String, Predicate<String>> user : users.entrySet()) {
                     boolean allowed = RightsOfRequestsTest.isAllowed(broker, served(row), user.getKey());
                     if (allowed != may(served(row), user.getValue())) {
-                        wrong.add(row + (allowed ? " is served to " : " is refused to ") + user.getKey());
+                        wrong.add(row + (allowed ? " is served to " : " is denied to ") + user.getKey());
                     }
                 }
             }
@@ -70,13 +70,13 @@ class RequestAccessTableTest {
         assertThat(wrong).isEmpty();
     }
 
-    /** DescribeCluster is for everybody; its row is about the operations in the response. */
+    /** Every user may send DescribeCluster. Its row only covers the authorized operations in the response. */
     private static Row served(Row row) {
         return row.api() == ApiKeys.DESCRIBE_CLUSTER ? new Row(row.api(), row.request(), List.of(), null) : row;
     }
 
     private static boolean may(Row row, Predicate<String> rights) {
-        // As in Kafka, whoever may describe the cluster sees all groups.
+        // As in Kafka, a user who may describe the cluster sees all groups.
         return row.least().stream().allMatch(rights)
                 || row.api() == ApiKeys.LIST_GROUPS && rights.test("DESCRIBE CLUSTER kafka-cluster");
     }

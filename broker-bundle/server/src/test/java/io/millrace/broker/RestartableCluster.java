@@ -30,7 +30,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/** Real brokers in this process, which a test stops, crashes, restores and starts again. Node ids begin with 1. */
+/** Real in-process brokers that a test can stop, crash, restore and restart. Node ids start at 1. */
 final class RestartableCluster implements AutoCloseable {
 
     private final Path directory;
@@ -77,7 +77,7 @@ final class RestartableCluster implements AutoCloseable {
         started(node, BrokerServer.start(BrokerConfig.with(data(node), all)));
     }
 
-    /** Together, since each waits for a majority. */
+    /** Starts the nodes in parallel, because each one waits for a quorum. */
     void start(int... nodes) throws ExecutionException, InterruptedException {
         Map<Integer, Future<BrokerServer>> starts = new TreeMap<>();
         for (int node : nodes) {
@@ -102,7 +102,7 @@ final class RestartableCluster implements AutoCloseable {
         return all;
     }
 
-    /** One after the other. */
+    /** Stops the nodes one at a time. */
     void stop(int... nodes) {
         for (int node : nodes) {
             running.remove(node).close();
@@ -121,7 +121,7 @@ final class RestartableCluster implements AutoCloseable {
         }
     }
 
-    /** Whether the node runs or not. */
+    /** Copies the node's data directory, whether or not the node is running. */
     Path backUp(int node) throws IOException {
         Path copy = directory.resolve("copy-" + ++copies);
         copy(data(node), copy);
@@ -133,7 +133,7 @@ final class RestartableCluster implements AutoCloseable {
         copy(backup, data(node));
     }
 
-    /** As {@link #restore}, but for the metadata: as if the backup were of a time since which that has not changed. */
+    /** Like {@link #restore}, but keeps the current metadata, as if it had not changed since the backup. */
     void restoreRecords(int node, Path backup) throws IOException {
         delete(backup.resolve("quorum"));
         copy(data(node).resolve("quorum"), backup.resolve("quorum"));
@@ -160,7 +160,7 @@ final class RestartableCluster implements AutoCloseable {
         return new TestClients(any()).admin();
     }
 
-    /** With one partition; returns when all its replicas are in sync. */
+    /** Creates a topic with one partition, and waits until all its replicas are in the ISR. */
     void create(String topic, List<Integer> replicas, Map<String, String> config) throws Exception {
         try (Admin admin = admin()) {
             admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)).configs(config))).all().get();
@@ -168,7 +168,7 @@ final class RestartableCluster implements AutoCloseable {
         awaitInSync(topic);
     }
 
-    /** Each record as a batch of its own, with {@code acks=all}. @return the values */
+    /** Writes each record as a separate batch with {@code acks=all}, and returns the values. */
     List<String> write(String topic, String prefix, int count, int bytes) throws Exception {
         List<String> values = new ArrayList<>();
         try (KafkaProducer<String, String> producer = new TestClients(any()).producer("linger.ms", "0")) {
@@ -202,7 +202,7 @@ final class RestartableCluster implements AutoCloseable {
         return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().getFirst();
     }
 
-    /** -1 if there is none. */
+    /** Returns the leader's id, or -1 if the partition has no leader. */
     static int leader(TopicPartitionInfo partition) {
         return partition.leader() == null ? -1 : partition.leader().id();
     }
@@ -227,12 +227,12 @@ final class RestartableCluster implements AutoCloseable {
         }
     }
 
-    /** Until the test's timeout interrupts it. */
+    /** Waits until the condition is met or the test's timeout interrupts the thread. */
     static void await(Callable<Boolean> condition) throws Exception {
         while (!condition.call()) {
             LockSupport.parkNanos(20_000_000);
             if (Thread.interrupted()) {
-                throw new InterruptedException("the condition did not come true");
+                throw new InterruptedException("the condition was not met");
             }
         }
     }

@@ -27,7 +27,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Nodes in this process, numbered from 1, that keep their directories and client addresses until told otherwise. */
+/** In-process nodes, numbered from 1, that keep their directories and client addresses across restarts. */
 final class RestartableNodes implements AutoCloseable {
 
     private final Path directory;
@@ -64,7 +64,7 @@ final class RestartableNodes implements AutoCloseable {
         return running.get(node);
     }
 
-    /** @param join the node to name by {@code --join}; 0 for none */
+    /** @param join the node to pass as {@code --join}; 0 for none */
     BrokerServer start(int node, int join) {
         Map<String, String> settings = new HashMap<>(common);
         settings.putAll(Map.of("listen", address(node), "node.id", Integer.toString(node),
@@ -79,7 +79,7 @@ final class RestartableNodes implements AutoCloseable {
         return start;
     }
 
-    /** Nodes 1 to 3, all of which vote. */
+    /** Starts nodes 1 to 3 and waits until all are voters. */
     void startThree() throws Exception {
         start(1, 0);
         start(2, 1);
@@ -104,7 +104,7 @@ final class RestartableNodes implements AutoCloseable {
         Files.move(data(node), Files.createTempDirectory(directory, "wiped").resolve("data"));
     }
 
-    /** @return what the command prints */
+    /** Runs the recovery command and returns its output. */
     String recover(int node, boolean rejoin, boolean force) throws IOException {
         List<String> lines = new ArrayList<>();
         new RecoveryCommand(data(node), rejoin, force, lines::add).call();
@@ -119,7 +119,7 @@ final class RestartableNodes implements AutoCloseable {
         return Admin.create(client(node));
     }
 
-    /** A topic of one partition, with one record: its name. */
+    /** Creates a topic with one partition and one record, whose value is the topic's name. */
     void create(String topic, Integer... replicas) throws Exception {
         try (Admin admin = admin(replicas[0])) {
             admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all().get();
@@ -164,7 +164,7 @@ final class RestartableNodes implements AutoCloseable {
         }
     }
 
-    /** The test's timeout ends it. */
+    /** Waits until the condition is met or the test's timeout interrupts the thread. */
     static void await(Callable<Boolean> reached) throws Exception {
         while (!reached.call()) {
             LockSupport.parkNanos(10_000_000);

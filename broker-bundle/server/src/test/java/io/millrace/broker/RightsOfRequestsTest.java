@@ -84,18 +84,22 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every request that the broker serves: refused to a user without rights, allowed with the least right there is for it, and to an administrator. */
+/**
+ * Checks that every request is denied to a user without permissions, and allowed with the minimum permissions and to an
+ * administrator.
+ */
 class RightsOfRequestsTest {
 
-    /** Kafka's errors of this kind: of a topic, a group, the cluster, a transactional id, a delegation token. */
+    /** Kafka's authorization errors: for a topic, a group, the cluster, a transactional id and a delegation token. */
     private static final Pattern REFUSED = Pattern.compile("errorCode=(29|30|31|53|65)\\b");
     private static final String TOPIC = "orders";
     private static final String GROUP = "billing";
     private static final String ID = "payments-1";
 
     /**
-     * @param least the rights without which the request is refused: operation, type and name of the resource
-     * @param seen  what the answer has in it for those who have them, where others get an answer without it; null where they get an error
+     * @param required the permissions without which the request is denied: operation, resource type and resource name
+     * @param visible text that only an authorized user's response contains, for requests that filter their response;
+     *     null for requests that return an error
      */
     record Row(ApiKeys api, ApiMessage request, List<String> least, String seen) {
 
@@ -114,7 +118,7 @@ class RightsOfRequestsTest {
         broker = start(data, Map.of());
     }
 
-    /** A broker with the topic, the group, the transactional id and the token that the rows are about. */
+    /** Starts a broker with the topic, the group, the transactional id and the token that the rows refer to. */
     static BrokerServer start(Path directory, Map<String, String> more) throws IOException {
         Map<String, String> settings = new HashMap<>(more);
         settings.putAll(Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "super.users", "User:root", "delegation.token.secret.key", "secret"));
@@ -133,7 +137,7 @@ class RightsOfRequestsTest {
         broker.close();
     }
 
-    /** As clients in the process do, who say themselves who they are. */
+    /** Authenticates as in-process clients do, which declare their own principal. */
     static WireClient as(BrokerServer broker, String principal) throws IOException {
         Map<String, String> settings = broker.clientSettings(principal);
         Matcher secret = Pattern.compile("password=\"([^\"]+)\"").matcher(settings.get("sasl.jaas.config"));
@@ -247,8 +251,8 @@ class RightsOfRequestsTest {
     @MethodSource("rows")
     void isForThoseWhoHaveTheRight(Row row) throws IOException {
         if (!row.least().isEmpty()) {
-            assertThat(isAllowed(row, "User:nobody")).as("without rights").isFalse();
-            // With all of them but one.
+            assertThat(isAllowed(row, "User:nobody")).as("without permissions").isFalse();
+            // With all permissions but one.
             for (String missing : row.least()) {
                 if (row.least().size() > 1) {
                     List<String> others = new ArrayList<>(row.least());
@@ -257,13 +261,13 @@ class RightsOfRequestsTest {
                 }
             }
         }
-        assertThat(isAllowed(row, having(row, row.least()))).as("with the least right").isTrue();
+        assertThat(isAllowed(row, having(row, row.least()))).as("with the minimum permissions").isTrue();
         if (row.seen() == null || !row.seen().contains("Operations")) {
             assertThat(isAllowed(row, "User:root")).as("as administrator").isTrue();
         }
     }
 
-    /** @return a new user with these rights and no others */
+    /** Returns a new user with exactly these permissions. */
     private static String having(Row row, List<String> rights) {
         String user = row.api() + "-" + Math.abs(rights.hashCode());
         broker.access().allow(user, rights.stream().map(right -> right.split(" ")).map(right -> new Wish(right[0], right[1], right[2])).toList());
@@ -281,7 +285,7 @@ class RightsOfRequestsTest {
         }
     }
 
-    /** The newest one that names topics, so that the rows can. */
+    /** Returns the newest version that identifies topics by name, as the rows do. */
     static short version(ApiKeys api) {
         return switch (api) {
             case PRODUCE, FETCH -> 12;

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the settings of TLS, logins and ACLs change for a client. Each case starts a broker of its own. */
+/** Checks the effect of TLS, authentication and ACL settings on a client. Each case starts its own broker. */
 @Tag(Suite.COMPAT)
 @Timeout(120)
 class SecuritySettingsTest {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that join one that served alone. */
+/** Tests nodes that join a node that has been running alone. */
 @Timeout(120)
 class SeveralNodesJoinTest {
 
@@ -55,7 +55,7 @@ class SeveralNodesJoinTest {
         nodes.forEach(BrokerServer::close);
     }
 
-    /** Something that may fail before it is there. */
+    /** A condition whose check may throw. */
     private interface Condition {
         boolean isMet() throws Exception;
     }
@@ -91,7 +91,7 @@ class SeveralNodesJoinTest {
         }
     }
 
-    /** The node that is asked may hear of a topic a moment after the one that made it. */
+    /** Retries, because the node that is asked may learn of a topic shortly after the node that created it. */
     private static TopicDescription described(Admin admin, String topic) throws InterruptedException {
         while (true) {
             try {
@@ -112,7 +112,7 @@ class SeveralNodesJoinTest {
             await(() -> admin.describeCluster().nodes().get().size() == 3);
             for (int topic = 0; topic < 40; topic++) {
                 admin.createTopics(List.of(new NewTopic("new-" + topic, 3, (short) 3))).all().get();
-                // With two replicas in sync at least, so the followers must have it.
+                // min.insync.replicas is 2, so a follower must already have the partition.
                 assertThat(producer.send(new ProducerRecord<>("new-" + topic, topic % 3, "key", "value")).get().offset()).isZero();
             }
         }

@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes with the same metadata: of the topic's three partitions each node leads the one before its number. A fourth node is not there. */
+/** Three nodes with the same metadata. Node N leads partition N - 1 of the topic, and a fourth node is down. */
 @Timeout(60)
 class SeveralNodesTest {
 
@@ -91,7 +91,7 @@ class SeveralNodesTest {
         }
     }
 
-    /** Nodes are told of each other before they listen. */
+    /** The ports are chosen in advance, because the metadata names them before the nodes listen. */
     private static List<Integer> freePorts() throws IOException {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < GONE; i++) {

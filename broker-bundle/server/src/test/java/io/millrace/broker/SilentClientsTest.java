@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that connect and do not say who they are. */
+/** Tests clients that connect and never authenticate. */
 @Timeout(60)
 class SilentClientsTest {
 
@@ -31,7 +31,7 @@ class SilentClientsTest {
             }
             for (Socket oldest : clients.subList(0, MORE)) {
                 oldest.setSoTimeout(5_000);
-                assertThat(oldest.getInputStream().read()).as("end of the connection").isEqualTo(-1);
+                assertThat(oldest.getInputStream().read()).as("the connection is closed").isEqualTo(-1);
             }
             Socket newest = clients.getLast();
             newest.setSoTimeout(100);

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes, and a writer in the process of the first. */
+/** Tests an in-process writer on the first of three nodes. */
 @Timeout(180)
 @Tag(Suite.SEEDED)
 class SpreadWriterTest {
@@ -78,7 +78,7 @@ class SpreadWriterTest {
         nodes.forEach(BrokerServer::close);
     }
 
-    /** As a producer does: what passes is asked again. */
+    /** Retries retriable errors, as a producer does. */
     private static <T> T ask(Supplier<CompletableFuture<T>> question) throws Exception {
         while (true) {
             try {
@@ -176,7 +176,7 @@ class SpreadWriterTest {
         }
     }
 
-    /** Has partitions led by one node after the other, those of the coordinators included. */
+    /** Keeps moving partition leaders between the nodes, including those of the coordinators' partitions. */
     private static void move(Admin admin, AtomicBoolean done, Random random) {
         List<String> topics = List.of("orders", "__transaction_state", "__consumer_offsets");
         while (!done.get()) {
@@ -187,7 +187,7 @@ class SpreadWriterTest {
                 admin.alterPartitionReassignments(Map.of(moved, Optional.of(new NewPartitionReassignment(replicas)))).all().get();
                 admin.electLeaders(ElectionType.PREFERRED, Set.of(moved)).partitions().get();
             } catch (ExecutionException | InterruptedException notNow) {
-                // The next one may be moved.
+                // This move failed; try the next one.
             }
             LockSupport.parkNanos(20_000_000);
         }

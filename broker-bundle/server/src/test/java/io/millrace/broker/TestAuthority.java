@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Signs certificates for this machine, and writes them as PEM files. */
+/** A test CA that signs certificates for localhost and writes them as PEM files. */
 final class TestAuthority {
 
     private static final String PASSWORD = "changeit";
@@ -41,7 +41,7 @@ final class TestAuthority {
         assertThat(keytool.waitFor()).as(told).isZero();
     }
 
-    /** @return settings that name the files: the certificate with the authority's behind it, and its key */
+    /** Returns settings that name two files: the certificate followed by the CA's, and the private key. */
     Map<String, String> sign(String alias, String name, String... more) throws IOException, InterruptedException, GeneralSecurityException {
         List<String> extensions = new ArrayList<>(List.of("-signer", "ca", "-ext", "san=dns:localhost,ip:127.0.0.1"));
         extensions.addAll(List.of(more));

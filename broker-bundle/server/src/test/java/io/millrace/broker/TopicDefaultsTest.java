@@ -23,13 +23,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A node's default for a topic property reaches the partitions' logs from every level at which it can be set. What a
- * log does with the property is tested with the property. The synonyms are those of Kafka's ServerTopicConfigSynonyms.
+ * Checks that a node's default for a topic setting reaches the partition logs from every level at which it can be set.
+ * Other tests cover each setting's effect on a log. The synonyms are those of Kafka's ServerTopicConfigSynonyms.
  */
 @Timeout(60)
 class TopicDefaultsTest {
 
-    /** The three values are for the node's file, the cluster and the one node. */
+    /** The three values are for the static configuration, the cluster-wide default and the per-node override. */
     record Default(String key, String property, List<String> values) {
         Default(String key, String property, String... values) {
             this(key, property, List.of(values));

@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** A transactional producer whose request versions can be chosen one by one. It retries as clients do. */
+/** A transactional producer whose request versions can be chosen individually. It retries as clients do. */
 final class WireProducer implements AutoCloseable {
 
     private interface Request {
@@ -73,7 +73,7 @@ final class WireProducer implements AutoCloseable {
                 Compression.NONE, producerId, epoch, sequence, new SimpleRecord(value.getBytes(UTF_8))));
     }
 
-    /** Uses the producer id outside of transactions, with an epoch that the coordinator has not given out. */
+    /** Uses the producer id outside of transactions, with an epoch that the coordinator has not assigned. */
     void produceWithLaterEpoch(int partition) throws IOException {
         send(9, null, partition, MemoryRecords.withIdempotentRecords(
                 Compression.NONE, producerId, (short) (epoch + 5), 0, new SimpleRecord(new byte[0])));
