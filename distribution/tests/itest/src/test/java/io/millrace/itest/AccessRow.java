@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
  *
  * @param template path and query, with placeholders in braces
  */
-record AccessRow(Who who, String method, String template, String body) {
+record AccessRow(Level level, String method, String template, String body) {
 
-    enum Who { PUBLIC, LOGIN, READ, CHANGE, DESCRIBE, ADMIN }
+    enum Level { PUBLIC, LOGIN, READ, CHANGE, DESCRIBE, ADMIN }
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
@@ -24,7 +24,7 @@ record AccessRow(Who who, String method, String template, String body) {
         return Files.readAllLines(Path.of("src/test/resources/route-access.txt")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> line.split(" +", 4))
-                .map(words -> new AccessRow(Who.valueOf(words[0].toUpperCase(Locale.ROOT)), words[1], words[2],
+                .map(words -> new AccessRow(Level.valueOf(words[0].toUpperCase(Locale.ROOT)), words[1], words[2],
                         words.length > 3 ? words[3] : ""))
                 .toList();
     }

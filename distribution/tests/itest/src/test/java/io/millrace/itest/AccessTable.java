@@ -3,7 +3,7 @@ package io.millrace.itest;
 import static io.millrace.itest.SecuredNode.ADMIN;
 import static io.millrace.itest.SecuredNode.ANONYMOUS;
 
-import io.millrace.itest.AccessRow.Who;
+import io.millrace.itest.AccessRow.Level;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,23 +34,23 @@ final class AccessTable {
     static final String MONITOR = "monitor";
 
     /** Version 3 of the REST proxy returns the status of each record in the body. */
-    private static final Pattern REFUSED_IN_BODY = Pattern.compile("\"error_code\":403");
+    private static final Pattern DENIED_IN_BODY = Pattern.compile("\"error_code\":403");
     private static final Pattern NO_ROUTE = Pattern.compile("nothing is served at|HTTP 404 Not Found");
     private static final String RECORD = "\"confidential-record\"";
 
     /** An authorizer setting, and what a user without ACLs may do under it. */
     enum Setting {
-        DEFAULT("allow.everyone.if.no.acl.found=false", EnumSet.of(Who.PUBLIC, Who.LOGIN)),
-        NO_AUTHORIZER("authorizer.class.name=", EnumSet.allOf(Who.class)),
+        DEFAULT("allow.everyone.if.no.acl.found=false", EnumSet.of(Level.PUBLIC, Level.LOGIN)),
+        NO_AUTHORIZER("authorizer.class.name=", EnumSet.allOf(Level.class)),
         /** Only the reader's topic and groups have ACLs. */
-        ALLOW_IF_NO_ACL("allow.everyone.if.no.acl.found=true", EnumSet.of(Who.PUBLIC, Who.LOGIN, Who.DESCRIBE, Who.ADMIN));
+        ALLOW_IF_NO_ACL("allow.everyone.if.no.acl.found=true", EnumSet.of(Level.PUBLIC, Level.LOGIN, Level.DESCRIBE, Level.ADMIN));
 
         private final String option;
-        private final Set<Who> ofEveryUser;
+        private final Set<Level> grantedToAll;
 
-        Setting(String option, Set<Who> ofEveryUser) {
+        Setting(String option, Set<Level> grantedToAll) {
             this.option = option;
-            this.ofEveryUser = ofEveryUser;
+            this.grantedToAll = grantedToAll;
         }
 
         String option() {
@@ -102,7 +102,7 @@ final class AccessTable {
             for (String user : List.of(ANONYMOUS, NOBODY, MONITOR, READER, ADMIN)) {
                 HttpResponse<String> response = node.send(user, row.method(), row.target(names), row.body());
                 responses.add(response.body());
-                if (!isRight(row, user, response)) {
+                if (!isExpected(row, user, response)) {
                     violations.add("%s %s as %s: %d %.200s".formatted(row.method(), row.template(), user,
                             response.statusCode(), response.body()));
                 }
@@ -111,17 +111,17 @@ final class AccessTable {
         return violations;
     }
 
-    private boolean isRight(AccessRow row, String user, HttpResponse<String> response) {
+    private boolean isExpected(AccessRow row, String user, HttpResponse<String> response) {
         int status = response.statusCode();
         String body = response.body();
-        if (!may(user, Who.READ) && showsRecord(body)) {
+        if (!isAllowed(user, Level.READ) && showsRecord(body)) {
             return false;
         }
-        boolean isRefused = status == 401 || status == 403 || REFUSED_IN_BODY.matcher(body).find();
-        if (!may(user, row.who())) {
-            return user.equals(ANONYMOUS) ? status == 401 : isRefused && status != 401;
+        boolean isDenied = status == 401 || status == 403 || DENIED_IN_BODY.matcher(body).find();
+        if (!isAllowed(user, row.level())) {
+            return user.equals(ANONYMOUS) ? status == 401 : isDenied && status != 401;
         }
-        return !isRefused && status != 405 && !NO_ROUTE.matcher(body).find();
+        return !isDenied && status != 405 && !NO_ROUTE.matcher(body).find();
     }
 
     private static boolean showsRecord(String body) {
@@ -129,13 +129,13 @@ final class AccessTable {
                 || body.contains(Base64.getEncoder().encodeToString(RECORD.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private boolean may(String user, Who who) {
+    private boolean isAllowed(String user, Level level) {
         return switch (user) {
-            case ANONYMOUS -> who == Who.PUBLIC;
+            case ANONYMOUS -> level == Level.PUBLIC;
             case ADMIN -> true;
-            case READER -> who == Who.READ || setting.ofEveryUser.contains(who);
-            case MONITOR -> who == Who.DESCRIBE || setting.ofEveryUser.contains(who);
-            default -> setting.ofEveryUser.contains(who);
+            case READER -> level == Level.READ || setting.grantedToAll.contains(level);
+            case MONITOR -> level == Level.DESCRIBE || setting.grantedToAll.contains(level);
+            default -> setting.grantedToAll.contains(level);
         };
     }
 }

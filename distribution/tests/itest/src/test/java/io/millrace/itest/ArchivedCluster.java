@@ -43,7 +43,7 @@ final class ArchivedCluster implements AutoCloseable {
     private static final int KAFKA_PORT = 14_310;
     private static final int HTTP_PORT = 14_320;
     private static final int PEER_PORT = 14_330;
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path directory;
@@ -57,13 +57,13 @@ final class ArchivedCluster implements AutoCloseable {
         this.address = address;
         Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n" + address + " " + HOST + "\n");
         createCertificates();
-        http = HttpClient.newBuilder().sslContext(trustingTheAuthority()).build();
+        http = HttpClient.newBuilder().sslContext(sslContext()).build();
     }
 
     /** Uses a scratch directory, because {@code millrace secure} also writes settings and a new administrator. */
     private void createCertificates() throws IOException, InterruptedException {
         Path scratch = Files.createDirectory(directory.resolve("scratch"));
-        Result result = Millrace.commandWith(environment(), LIMIT, "secure", "--etc", scratch.toString(),
+        Result result = Millrace.commandWith(environment(), TIMEOUT, "secure", "--etc", scratch.toString(),
                 "--data", scratch.toString(), "--host", HOST, "--host", address);
         assertThat(result.exitCode()).as(result.output()).isZero();
         Files.move(scratch.resolve("tls"), directory.resolve("etc/tls"));
@@ -76,14 +76,14 @@ final class ArchivedCluster implements AutoCloseable {
                 options + " -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + directory.resolve("hosts"));
     }
 
-    private Path authority() {
+    private Path caCertificate() {
         return directory.resolve("etc/tls/ca.crt");
     }
 
-    private SSLContext trustingTheAuthority() throws IOException, GeneralSecurityException {
+    private SSLContext sslContext() throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
-        try (InputStream pem = Files.newInputStream(authority())) {
+        try (InputStream pem = Files.newInputStream(caCertificate())) {
             trusted.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -128,24 +128,24 @@ final class ArchivedCluster implements AutoCloseable {
                 "security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512",
                 "sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required username=\""
                         + user + "\" password=\"" + password(user) + "\";",
-                "ssl.truststore.type", "PEM", "ssl.truststore.location", authority().toString()));
+                "ssl.truststore.type", "PEM", "ssl.truststore.location", caCertificate().toString()));
     }
 
     /** Sends a GET request to one node as the administrator. Returns a MissingNode unless the status is 200. */
     JsonNode get(int node, String path) throws IOException, InterruptedException {
-        byte[] login = ("admin:" + password("admin")).getBytes(StandardCharsets.UTF_8);
+        byte[] credentials = ("admin:" + password("admin")).getBytes(StandardCharsets.UTF_8);
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + address + ":" + (HTTP_PORT + node) + path))
-                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login)).timeout(LIMIT).build();
+                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials)).timeout(TIMEOUT).build();
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         return response.statusCode() == 200 ? JSON.readTree(response.body()) : MissingNode.getInstance();
     }
 
     /** Fails with the nodes' output if one of them exits, or if the condition is not met in time. */
-    void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+    void await(String description, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadline || !processes.values().stream().allMatch(Process::isAlive)) {
-                StringBuilder message = new StringBuilder("timed out waiting for " + what);
+                StringBuilder message = new StringBuilder("timed out waiting for " + description);
                 for (int node : processes.keySet()) {
                     message.append("\nnode ").append(node).append(":\n").append(Files.readString(output(node)));
                 }

@@ -39,17 +39,17 @@ import java.util.regex.Pattern;
 final class Browser implements AutoCloseable, WebSocket.Listener {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Pattern ADDRESS = Pattern.compile("DevTools listening on (ws://\\S+)");
 
     /** Roles of the accessibility tree. */
-    private static final Set<String> ACTED_ON = Set.of("button", "link", "textbox", "searchbox", "combobox", "checkbox", "radio", "spinbutton", "DisclosureTriangle");
+    private static final Set<String> INTERACTIVE_ROLES = Set.of("button", "link", "textbox", "searchbox", "combobox", "checkbox", "radio", "spinbutton", "DisclosureTriangle");
 
     private final Process process;
     private final WebSocket socket;
-    private final AtomicInteger numbers = new AtomicInteger();
-    private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
-    private final List<String> complaints = new CopyOnWriteArrayList<>();
+    private final AtomicInteger requestIds = new AtomicInteger();
+    private final Map<Integer, CompletableFuture<JsonNode>> pendingResponses = new ConcurrentHashMap<>();
+    private final List<String> errors = new CopyOnWriteArrayList<>();
     private final StringBuilder message = new StringBuilder();
     private String session;
 
@@ -59,15 +59,15 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     }
 
     /** Returns the Chromium executable, if the PATH has one. */
-    static Optional<Path> program() {
-        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator)).map(folder -> Path.of(folder, "chromium")).filter(Files::isExecutable).findFirst();
+    static Optional<Path> executable() {
+        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator)).map(directory -> Path.of(directory, "chromium")).filter(Files::isExecutable).findFirst();
     }
 
     /** @param directory for the browser's profile and output */
-    static Browser open(Path program, Path folder, String url) throws IOException {
-        Path output = folder.resolve("chromium.log");
-        List<String> command = new ArrayList<>(List.of(program.toString(), "--headless=new", "--disable-gpu", "--no-first-run", "--disable-background-networking",
-                "--disable-component-update", "--disable-sync", "--disable-quic", "--ignore-certificate-errors", "--hide-scrollbars", "--remote-debugging-port=0", "--user-data-dir=" + folder.resolve("profile"),
+    static Browser open(Path executable, Path directory, String url) throws IOException {
+        Path output = directory.resolve("chromium.log");
+        List<String> command = new ArrayList<>(List.of(executable.toString(), "--headless=new", "--disable-gpu", "--no-first-run", "--disable-background-networking",
+                "--disable-component-update", "--disable-sync", "--disable-quic", "--ignore-certificate-errors", "--hide-scrollbars", "--remote-debugging-port=0", "--user-data-dir=" + directory.resolve("profile"),
                 "about:blank"));
         if (System.getProperty("user.name").equals("root")) {
             // Chromium's sandbox does not work for root.
@@ -77,25 +77,25 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         Matcher address = ADDRESS.matcher("");
         await("Chromium to listen", () -> address.reset(text(output)).find());
         Browser browser = new Browser(process, address.group(1));
-        String page = browser.ask("Target.createTarget", Map.of("url", "about:blank")).path("targetId").asText();
-        browser.session = browser.ask("Target.attachToTarget", Map.of("targetId", page, "flatten", true)).path("sessionId").asText();
-        browser.ask("Runtime.enable", Map.of());
-        browser.ask("Log.enable", Map.of());
-        browser.ask("Page.enable", Map.of());
+        String page = browser.send("Target.createTarget", Map.of("url", "about:blank")).path("targetId").asText();
+        browser.session = browser.send("Target.attachToTarget", Map.of("targetId", page, "flatten", true)).path("sessionId").asText();
+        browser.send("Runtime.enable", Map.of());
+        browser.send("Log.enable", Map.of());
+        browser.send("Page.enable", Map.of());
         try {
             browser.load(url);
-        } catch (AssertionError failed) {
+        } catch (AssertionError e) {
             browser.close();
-            throw failed;
+            throw e;
         }
         return browser;
     }
 
     /** Loads a page from scratch, as an external link does. */
     void load(String url) {
-        ask("Page.navigate", Map.of("url", "about:blank"));
+        send("Page.navigate", Map.of("url", "about:blank"));
         await("location.href === 'about:blank'");
-        ask("Page.navigate", Map.of("url", url));
+        send("Page.navigate", Map.of("url", url));
         await("document.querySelector('h1') !== null");
     }
 
@@ -103,7 +103,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     Path download(String button, Path directory, String name) throws IOException {
         Path file = directory.resolve(name);
         Files.deleteIfExists(file);
-        ask("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+        send("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
         click(button);
         await("the download of " + name, () -> Files.exists(file) && !Files.exists(directory.resolve(name + ".crdownload")));
         return file;
@@ -111,8 +111,8 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** Presses a button that copies something, and returns the clipboard's content. */
     String copy(String button) {
-        ask("Browser.grantPermissions", Map.of("permissions", List.of("clipboardReadWrite", "clipboardSanitizedWrite")));
-        ask("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
+        send("Browser.grantPermissions", Map.of("permissions", List.of("clipboardReadWrite", "clipboardSanitizedWrite")));
+        send("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
         value("navigator.clipboard.writeText('')");
         press(button);
         await("navigator.clipboard.readText().then(text => text !== '')");
@@ -141,35 +141,35 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     }
 
     private interface Condition {
-        boolean holds();
+        boolean isMet();
     }
 
-    private static void await(String what, Condition condition) {
-        long end = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.holds()) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("waited " + LIMIT + " for " + what);
+    private static void await(String description, Condition condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.isMet()) {
+            if (System.nanoTime() > deadline) {
+                throw new AssertionError("waited " + TIMEOUT + " for " + description);
             }
             Pause.aMoment();
         }
     }
 
-    private JsonNode ask(String method, Map<String, ?> parameters) {
-        int number = numbers.incrementAndGet();
-        ObjectNode request = JSON.createObjectNode().put("id", number).put("method", method);
+    private JsonNode send(String method, Map<String, ?> parameters) {
+        int id = requestIds.incrementAndGet();
+        ObjectNode request = JSON.createObjectNode().put("id", id).put("method", method);
         request.set("params", JSON.valueToTree(parameters));
         if (session != null) {
             request.put("sessionId", session);
         }
-        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-        answers.put(number, answer);
+        CompletableFuture<JsonNode> response = new CompletableFuture<>();
+        pendingResponses.put(id, response);
         socket.sendText(request.toString(), true).join();
         try {
-            JsonNode got = answer.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-            if (got.has("error")) {
-                throw new AssertionError(method + ": " + got.get("error"));
+            JsonNode message = response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            if (message.has("error")) {
+                throw new AssertionError(method + ": " + message.get("error"));
             }
-            return got.path("result");
+            return message.path("result");
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new AssertionError(method + " got no response", e);
         }
@@ -191,11 +191,11 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
             JsonNode received = JSON.readTree(text);
             JsonNode parameters = received.path("params");
             switch (received.path("method").asText()) {
-                case "" -> answers.remove(received.path("id").asInt()).complete(received);
-                case "Runtime.exceptionThrown" -> complaints.add(parameters.path("exceptionDetails").toString());
+                case "" -> pendingResponses.remove(received.path("id").asInt()).complete(received);
+                case "Runtime.exceptionThrown" -> errors.add(parameters.path("exceptionDetails").toString());
                 case "Log.entryAdded" -> {
                     if (parameters.path("entry").path("level").asText().equals("error")) {
-                        complaints.add(parameters.path("entry").toString());
+                        errors.add(parameters.path("entry").toString());
                     }
                 }
                 default -> { }
@@ -206,24 +206,24 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     }
 
     /** Returns script errors and violations of the content security policy. */
-    List<String> complaints() {
-        return complaints;
+    List<String> errors() {
+        return errors;
     }
 
     /** Evaluates the expression in the page, and awaits the result if it is a promise. */
     JsonNode value(String expression) {
-        JsonNode answer = ask("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
-        if (answer.has("exceptionDetails")) {
-            throw new AssertionError(expression + ": " + answer.get("exceptionDetails"));
+        JsonNode response = send("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
+        if (response.has("exceptionDetails")) {
+            throw new AssertionError(expression + ": " + response.get("exceptionDetails"));
         }
-        return answer.path("result").path("value");
+        return response.path("result").path("value");
     }
 
     void await(String expression) {
         try {
             await(expression, () -> value(expression).asBoolean());
-        } catch (AssertionError late) {
-            throw new AssertionError(late.getMessage() + "; the page shows: " + value("(document.body?.innerText ?? '')").asText() + complaints, late);
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + "; the page shows: " + value("(document.body?.innerText ?? '')").asText() + errors, e);
         }
     }
 
@@ -245,8 +245,8 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     void press(String text) {
         awaitFrame();
         value(button(text) + ".focus()");
-        ask("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13, "text", "\r"));
-        ask("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13));
+        send("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13, "text", "\r"));
+        send("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", "Enter", "code", "Enter", "windowsVirtualKeyCode", 13));
     }
 
     /** The page renders once per frame, so a dialog that the last click opened exists after this call. */
@@ -262,11 +262,11 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     }
 
     /** Returns the interactive elements that have no accessible name. */
-    List<String> nameless() {
+    List<String> unnamedElements() {
         List<String> found = new ArrayList<>();
-        for (JsonNode node : ask("Accessibility.getFullAXTree", Map.of()).path("nodes")) {
+        for (JsonNode node : send("Accessibility.getFullAXTree", Map.of()).path("nodes")) {
             String role = node.path("role").path("value").asText();
-            if (!node.path("ignored").asBoolean() && ACTED_ON.contains(role) && node.path("name").path("value").asText().isBlank()) {
+            if (!node.path("ignored").asBoolean() && INTERACTIVE_ROLES.contains(role) && node.path("name").path("value").asText().isBlank()) {
                 found.add(role + " " + node.path("properties"));
             }
         }
@@ -281,7 +281,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         await("Boolean(" + found + ")");
         value(found + ".focus()");
         value(found + ".select?.()");
-        ask("Input.insertText", Map.of("text", text));
+        send("Input.insertText", Map.of("text", text));
     }
 
     /** Selects a value in the list whose label starts with the given text. */
@@ -293,22 +293,22 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     }
 
     /** Selects a file in the page's file input. */
-    void file(Path file) {
+    void selectFile(Path file) {
         await("document.querySelector('input[type=file]') !== null");
-        String field = ask("Runtime.evaluate", Map.of("expression", "document.querySelector('input[type=file]')")).path("result").path("objectId").asText();
-        ask("DOM.setFileInputFiles", Map.of("files", List.of(file.toString()), "objectId", field));
+        String field = send("Runtime.evaluate", Map.of("expression", "document.querySelector('input[type=file]')")).path("result").path("objectId").asText();
+        send("DOM.setFileInputFiles", Map.of("files", List.of(file.toString()), "objectId", field));
     }
 
-    void size(int width, int height) {
-        ask("Emulation.setDeviceMetricsOverride", Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
+    void resize(int width, int height) {
+        send("Emulation.setDeviceMetricsOverride", Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
     }
 
-    void light(boolean dark) {
-        ask("Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light"))));
+    void setColorScheme(boolean dark) {
+        send("Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light"))));
     }
 
-    void picture(Path file) throws IOException {
-        Files.write(file, Base64.getDecoder().decode(ask("Page.captureScreenshot", Map.of("format", "png")).path("data").asText()));
+    void saveScreenshot(Path file) throws IOException {
+        Files.write(file, Base64.getDecoder().decode(send("Page.captureScreenshot", Map.of("format", "png")).path("data").asText()));
     }
 
     /**
@@ -317,10 +317,10 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
      */
     void inspect(String name) throws IOException {
         awaitFrame();
-        assertThat(nameless()).as(name).isEmpty();
+        assertThat(unnamedElements()).as(name).isEmpty();
         String directory = System.getProperty("console.screenshots");
         if (directory != null) {
-            picture(Path.of(directory, name + ".png"));
+            saveScreenshot(Path.of(directory, name + ".png"));
         }
     }
 

@@ -27,12 +27,12 @@ final class Canaries {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The prefix of every canary. */
-    private static final String ANY = "canary-";
+    private static final String PREFIX = "canary-";
     /** Written directly into a configuration, and therefore visible to users who may read configurations. */
     private static final String LITERAL = "canary-literal";
     private static final String SINK = "io.millrace.jdbc.JdbcSinkConnector";
     private static final String SOURCE = "io.millrace.jdbc.JdbcSourceConnector";
-    private static final String CAPTURE = "io.millrace.cdc.CdcSourceConnector";
+    private static final String CDC_SOURCE = "io.millrace.cdc.CdcSourceConnector";
     private static final String FILE_SINK = "org.apache.kafka.connect.file.FileStreamSinkConnector";
     private static final String IN_FILE = "${file:secrets.properties:password}";
 
@@ -74,38 +74,38 @@ final class Canaries {
     }
 
     /** Returns the node's responses about the connectors and their settings. */
-    List<String> provoke(SecuredNode node, AccessTable table) throws Exception {
-        List<String> said = new ArrayList<>();
+    List<String> provokeFailures(SecuredNode node, AccessTable table) throws Exception {
+        List<String> output = new ArrayList<>();
         for (String connector : connectors.keySet()) {
             node.await("connector " + connector + " to fail", () -> node.send(ADMIN, "GET", "/connectors/" + connector + "/health", "")
                     .body().matches("(?s).*(failed|no driver).*"));
             for (AccessRow row : AccessRow.all()) {
                 if (row.template().contains("{connector}")) {
-                    said.add(node.send(ADMIN, row.method(), table.target(row, connector), row.body()).body());
+                    output.add(node.send(ADMIN, row.method(), table.target(row, connector), row.body()).body());
                 }
             }
-            said.add(node.send(ADMIN, "PUT", "/connectors/" + connector + "/config/diff",
+            output.add(node.send(ADMIN, "PUT", "/connectors/" + connector + "/config/diff",
                     JSON.writeValueAsString(Map.of("connector.class", connectors.get(connector).get("connector.class")))).body());
         }
-        for (String type : List.of(SINK, SOURCE, CAPTURE)) {
-            said.addAll(validateWithSecrets(node, type));
+        for (String type : List.of(SINK, SOURCE, CDC_SOURCE)) {
+            output.addAll(validateWithSecrets(node, type));
         }
         for (String user : List.of(AccessTable.READER, ADMIN)) {
-            said.add(node.send(user, "POST", "/console/data/topics/orders/readings", JSON.writeValueAsString(Map.of(
+            output.add(node.send(user, "POST", "/console/data/topics/orders/readings", JSON.writeValueAsString(Map.of(
                     "value", Map.of("name", "JsonConverter", "settings", Map.of("schemas.enable", IN_FILE)),
                     "records", List.of(Map.of("value", "e30="))))).body());
         }
-        assertThat(said.get(said.size() - 2)).contains("AlterConfigs");
-        assertThat(said.getLast()).contains("Invalid value " + IN_FILE);
+        assertThat(output.get(output.size() - 2)).contains("AlterConfigs");
+        assertThat(output.getLast()).contains("Invalid value " + IN_FILE);
         for (JsonNode status : JSON.readTree(node.succeed("GET", "/console/data/topics/connect-status/records?limit=500", "")).path("records")) {
-            said.add(status.path("value").isNull() ? "" : new String(status.path("value").binaryValue(), StandardCharsets.UTF_8));
+            output.add(status.path("value").isNull() ? "" : new String(status.path("value").binaryValue(), StandardCharsets.UTF_8));
         }
         try (Admin admin = node.admin()) {
             String id = admin.describeCluster().controller().get().idString();
             admin.describeConfigs(List.of(new ConfigResource(ConfigResource.Type.BROKER, id))).all().get().values()
-                    .forEach(config -> config.entries().forEach(entry -> said.add(entry.name() + "=" + entry.value())));
+                    .forEach(config -> config.entries().forEach(entry -> output.add(entry.name() + "=" + entry.value())));
         }
-        return said;
+        return output;
     }
 
     /** Validates twice: with secrets only in the connection settings, and with a secret in every setting. */
@@ -118,17 +118,17 @@ final class Canaries {
                 .forEach(setting -> all.put(setting.path("name").asText(), IN_FILE));
         all.put("connector.class", type);
         all.put("name", "validated");
-        List<String> said = new ArrayList<>();
+        List<String> output = new ArrayList<>();
         for (Map<String, String> config : List.of(login, all)) {
             String body = JSON.writeValueAsString(config);
-            said.add(node.send(ADMIN, "PUT", "/connector-plugins/" + type + "/config/validate", body).body());
-            said.add(node.send(ADMIN, "PUT", "/connectors/validated/config", body).body());
+            output.add(node.send(ADMIN, "PUT", "/connector-plugins/" + type + "/config/validate", body).body());
+            output.add(node.send(ADMIN, "PUT", "/connectors/validated/config", body).body());
         }
-        return said;
+        return output;
     }
 
     /** @return an excerpt for each secret in the responses, in the metrics or in a log */
-    List<String> found(SecuredNode node, List<String> responses) throws Exception {
+    List<String> findLeaks(SecuredNode node, List<String> responses) throws Exception {
         List<String> texts = new ArrayList<>(responses.stream().map(Canaries::withoutShownConfiguration).toList());
         texts.add(node.succeed("GET", "/metrics", ""));
         List<String> lines = new ArrayList<>();
@@ -142,7 +142,7 @@ final class Canaries {
             assertThat(lines.stream().anyMatch(line -> line.contains(failure))).as("a log contains " + failure).isTrue();
         }
         texts.addAll(lines);
-        List<String> secrets = List.of(ANY, node.password(ADMIN), node.password(AccessTable.READER),
+        List<String> secrets = List.of(PREFIX, node.password(ADMIN), node.password(AccessTable.READER),
                 Files.readString(node.file("data/run/rest.secret")), Files.readAllLines(node.file("etc/tls/node.key")).get(2));
         return texts.stream().flatMap(text -> secrets.stream().filter(text::contains).map(text::indexOf)
                 .map(at -> text.substring(Math.max(0, at - 200), Math.min(text.length(), at + 60)))).distinct().toList();

@@ -36,11 +36,11 @@ class CaptureReferenceIT {
 
     private static final int TRANSACTIONS = Integer.getInteger("millrace.capture.transactions", 300);
     private static final long SEED = Seed.get();
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int KEYS = 8;
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String CHANGED = "plain";
-    private static final List<String> TABLES = List.of(CHANGED, "whole", "two_keys");
+    private static final String ALTERED_TABLE = "plain";
+    private static final List<String> TABLES = List.of(ALTERED_TABLE, "whole", "two_keys");
     private static final String TYPES = """
             (id int, part text DEFAULT 'a', n numeric, price numeric(12,3), big bigint, small smallint, real4 real, real8 double precision, yes boolean, txt text, fixed char(5),
              bin bytea, day date, at timestamp, at_zone timestamptz, clock time, span interval, doc jsonb, uid uuid, list int[], words text[], address inet, bits bit(5), point point,
@@ -54,15 +54,15 @@ class CaptureReferenceIT {
             "address = '10.0.0.%2$d'", "bits = (%2$d)::bit(5)", "point = point(%1$d, %2$d)", "mood = 'sad'", "mood = NULL", "later = NULL");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void theConnectorsEventsAreThoseOfDebeziumsOwnEngine() throws Exception {
+    void connectorEventsEqualThoseOfDebeziumsOwnEngine() throws Exception {
         System.out.println("seed " + SEED);
-        Path printed = folder.resolve("reference.txt");
+        Path printed = directory.resolve("reference.txt");
         Process reference = null;
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres")); Connection first = connect(postgres); Connection second = connect(postgres);
-                Millrace millrace = Millrace.start(folder.resolve("data"))) {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres")); Connection first = connect(postgres); Connection second = connect(postgres);
+                Millrace millrace = Millrace.start(directory.resolve("data"))) {
             execute(first, "CREATE TYPE mood AS ENUM ('sad', 'ok')");
             for (String table : TABLES) {
                 execute(first, "CREATE TABLE " + table + TYPES.formatted(table.equals("two_keys") ? "part, id" : "id"));
@@ -70,41 +70,41 @@ class CaptureReferenceIT {
             execute(first, "ALTER TABLE whole REPLICA IDENTITY FULL");
             String url = postgres.url().replace("//", "//postgres@");
             reference = new ProcessBuilder(Millrace.home().resolve("bin").resolve("millrace").toString(), "capture", url, "--json").redirectOutput(printed.toFile())
-                    .redirectError(folder.resolve("remarks.txt").toFile()).start();
+                    .redirectError(directory.resolve("remarks.txt").toFile()).start();
             millrace.awaitPlugin("cdc");
             millrace.send("POST", "/connectors", """
                     {"name": "same", "config": {"connector.class": "io.millrace.cdc.CdcSourceConnector", "database.url": "%s", "topic.prefix": "capture", "snapshot.mode": "no_data",
                      "decimal.handling.mode": "string", "interval.handling.mode": "string", "time.precision.mode": "isostring", "tombstones.on.delete": "false",
                      "value.converter": "org.apache.kafka.connect.json.JsonConverter", "value.converter.schemas.enable": "false"}}""".formatted(url));
             // A slot is already active while it is being created, and misses what is written during that time.
-            millrace.await("both slots to stream", LIMIT, () -> number(first, "SELECT count(*) FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL") == 2);
+            millrace.await("both slots to stream", TIMEOUT, () -> number(first, "SELECT count(*) FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL") == 2);
 
             new Writers(new Random(SEED), first, second).run();
             for (String table : TABLES) {
                 execute(first, "INSERT INTO " + table + " (id) VALUES (-1)");
             }
-            millrace.await("the reference to print all events", LIMIT, () -> ends(printed) == TABLES.size());
+            millrace.await("the reference to print all events", TIMEOUT, () -> countEndMarkers(printed) == TABLES.size());
             List<JsonNode> expected = new ArrayList<>();
             for (String line : Files.readAllLines(printed)) {
                 expected.add(comparable(line));
             }
-            expected.removeIf(CaptureReferenceIT::comesAgain);
+            expected.removeIf(CaptureReferenceIT::isRepeatedSnapshotRow);
             int events = 0;
             for (String table : TABLES) {
                 String topic = "capture.public." + table;
-                millrace.await("topic " + topic + " to have all events", LIMIT, () -> TopicTail.committed(millrace.bootstrap(), topic).stream().anyMatch(CaptureReferenceIT::isEnd));
+                millrace.await("topic " + topic + " to have all events", TIMEOUT, () -> TopicTail.committed(millrace.bootstrap(), topic).stream().anyMatch(CaptureReferenceIT::isEndMarker));
                 List<JsonNode> captured = new ArrayList<>();
                 for (String value : TopicTail.committed(millrace.bootstrap(), topic)) {
                     captured.add(comparable(value));
                 }
-                captured.removeIf(CaptureReferenceIT::comesAgain);
+                captured.removeIf(CaptureReferenceIT::isRepeatedSnapshotRow);
                 events += captured.size();
                 assertThat(captured).as("events of table " + table).containsExactlyElementsOf(
                         expected.stream().filter(event -> event.path("source").path("table").asText().equals(table)).toList());
             }
             assertThat(events).isEqualTo(expected.size()).isGreaterThan(TRANSACTIONS);
             System.out.println(events + " events of " + TRANSACTIONS + " transactions are the same");
-            isShownToPeopleAndPrograms(millrace, first);
+            assertShowAndSnapshotCommands(millrace, first);
         } finally {
             if (reference != null) {
                 reference.destroy();
@@ -113,27 +113,27 @@ class CaptureReferenceIT {
         }
     }
 
-    private static void isShownToPeopleAndPrograms(Millrace millrace, Connection database) throws Exception {
+    private static void assertShowAndSnapshotCommands(Millrace millrace, Connection database) throws Exception {
         String slot = text(database, "SELECT slot_name FROM pg_replication_slots WHERE slot_name LIKE 'millrace_same%'");
         Result shown = command(millrace, "show", "same");
         assertThat(shown.output()).contains("same          127.0.0.1:", "reads changes", "\ntables        public.plain\n              public.two_keys\n              public.whole\n",
                 "\nslot          " + slot + ", read by process", "\nlag           ", "\npublication   " + slot + "\n").doesNotContain("{");
-        JsonNode told = JSON.readTree(command(millrace, "show", "same", "--json").output());
-        assertThat(told.path("slot").path("name").asText()).isEqualTo(slot);
-        assertThat(told.path("slot").path("behind_bytes").isIntegralNumber()).isTrue();
+        JsonNode json = JSON.readTree(command(millrace, "show", "same", "--json").output());
+        assertThat(json.path("slot").path("name").asText()).isEqualTo(slot);
+        assertThat(json.path("slot").path("behind_bytes").isIntegralNumber()).isTrue();
 
         String topic = "capture.public.two_keys";
         long rows = number(database, "SELECT count(*) FROM two_keys");
         assertThat(command(millrace, "snapshot", "same", "public.two_keys").output()).contains("millrace capture show same");
-        millrace.await("the rows of the new snapshot", LIMIT, () -> TopicTail.committed(millrace.bootstrap(), topic).stream().filter(event -> event.contains("\"op\":\"r\"")).count() == rows);
+        millrace.await("the rows of the new snapshot", TIMEOUT, () -> TopicTail.committed(millrace.bootstrap(), topic).stream().filter(event -> event.contains("\"op\":\"r\"")).count() == rows);
         // The snapshot of the altered table may still be running.
-        millrace.await("the requested snapshot to complete", LIMIT, () -> shown(millrace).contains("Incremental Snapshot completed"));
-        Result refused = command(millrace, "snapshot", "same", "public.nothing");
-        assertThat(refused.exitCode()).isNotZero();
-        assertThat(refused.output()).contains("there is no table public.nothing");
+        millrace.await("the requested snapshot to complete", TIMEOUT, () -> showOutput(millrace).contains("Incremental Snapshot completed"));
+        Result rejected = command(millrace, "snapshot", "same", "public.nothing");
+        assertThat(rejected.exitCode()).isNotZero();
+        assertThat(rejected.output()).contains("there is no table public.nothing");
     }
 
-    private static String shown(Millrace millrace) {
+    private static String showOutput(Millrace millrace) {
         try {
             return command(millrace, "show", "same").output();
         } catch (Exception e) {
@@ -141,11 +141,11 @@ class CaptureReferenceIT {
         }
     }
 
-    private static Result command(Millrace millrace, String... words) throws Exception {
+    private static Result command(Millrace millrace, String... arguments) throws Exception {
         List<String> line = new ArrayList<>(List.of("capture"));
-        line.addAll(List.of(words));
+        line.addAll(List.of(arguments));
         line.addAll(List.of("--url", millrace.url()));
-        return Millrace.command(LIMIT, line.toArray(String[]::new));
+        return Millrace.command(TIMEOUT, line.toArray(String[]::new));
     }
 
     private static String text(Connection connection, String query) throws SQLException {
@@ -174,7 +174,7 @@ class CaptureReferenceIT {
                 if (done == TRANSACTIONS / 2) {
                     first.commit();
                     second.commit();
-                    execute(first, "ALTER TABLE " + CHANGED + " ADD COLUMN added int DEFAULT 7, DROP COLUMN small");
+                    execute(first, "ALTER TABLE " + ALTERED_TABLE + " ADD COLUMN added int DEFAULT 7, DROP COLUMN small");
                     first.commit();
                 }
             }
@@ -215,18 +215,18 @@ class CaptureReferenceIT {
         return read;
     }
 
-    private static boolean comesAgain(JsonNode event) {
+    private static boolean isRepeatedSnapshotRow(JsonNode event) {
         JsonNode source = event.path("source");
-        return event.path("op").asText().equals("r") && source.path("snapshot").asText().equals("incremental") && source.path("table").asText().equals(CHANGED);
+        return event.path("op").asText().equals("r") && source.path("snapshot").asText().equals("incremental") && source.path("table").asText().equals(ALTERED_TABLE);
     }
 
-    private static boolean isEnd(String event) {
+    private static boolean isEndMarker(String event) {
         return event.contains("\"after\":{\"id\":-1,") && event.contains("\"op\":\"c\"");
     }
 
-    private static long ends(Path printed) {
+    private static long countEndMarkers(Path printed) {
         try {
-            return Files.readAllLines(printed).stream().filter(CaptureReferenceIT::isEnd).count();
+            return Files.readAllLines(printed).stream().filter(CaptureReferenceIT::isEndMarker).count();
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }

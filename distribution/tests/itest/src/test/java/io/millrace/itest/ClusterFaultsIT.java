@@ -40,7 +40,7 @@ class ClusterFaultsIT {
         /** The process is suspended for longer than its lease. */
         PAUSE,
         /** The process is suspended too briefly to cause a failover. */
-        HICCUP,
+        SHORT_PAUSE,
         /** The node is shut down cleanly. */
         STOP,
         /** All processes are killed at once. */
@@ -58,19 +58,19 @@ class ClusterFaultsIT {
     }
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
+    private Path directory;
     private final List<Integer> ports = new ArrayList<>();
     private final List<Millrace> nodes = new ArrayList<>();
 
     @Test
     @Timeout(36_000)
-    void whatWasAcknowledgedSurvivesWhateverHappensToOneNode() throws Exception {
+    void acknowledgedRecordsSurviveEveryNodeFault() throws Exception {
         long seed = Seed.get();
         System.out.println("seed=" + seed);
         Random random = new Random(seed);
         Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
         try {
-            begin();
+            startCluster();
             String bootstrap = nodes.stream().map(Millrace::bootstrap).collect(Collectors.joining(","));
             try (CrashWorkload workload = new CrashWorkload(bootstrap, (short) NODES);
                     OperatorActions operator = new OperatorActions(bootstrap)) {
@@ -86,7 +86,7 @@ class ClusterFaultsIT {
                     faults.merge(next, 1, Integer::sum);
                     int node = random.nextInt(NODES);
                     System.out.println((fault + 1) + ": " + next + " of node " + (node + 1));
-                    happen(next, node, workload, operator, random);
+                    inject(next, node, workload, operator, random);
                     workload.assertTopicsAndOffsetsAreThere(confirmed);
                 }
                 workload.awaitProgress();
@@ -103,7 +103,7 @@ class ClusterFaultsIT {
         LockSupport.parkNanos(Duration.ofMillis(300 + random.nextInt(500)).toNanos());
     }
 
-    private void begin() {
+    private void startCluster() {
         for (int node = 0; node < NODES; node++) {
             ports.add(Millrace.freePort());
             nodes.add(Millrace.startOn(ports.get(node), data(node), node == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap())));
@@ -111,10 +111,10 @@ class ClusterFaultsIT {
     }
 
     private Path data(int node) {
-        return folder.resolve("node-" + node);
+        return directory.resolve("node-" + node);
     }
 
-    private void happen(Fault fault, int node, CrashWorkload workload, OperatorActions operator, Random random) throws Exception {
+    private void inject(Fault fault, int node, CrashWorkload workload, OperatorActions operator, Random random) throws Exception {
         switch (fault) {
             case KILL -> {
                 nodes.get(node).kill();
@@ -135,7 +135,7 @@ class ClusterFaultsIT {
                     nodes.get(node).signal("CONT");
                 }
             }
-            case HICCUP -> {
+            case SHORT_PAUSE -> {
                 nodes.get(node).signal("STOP");
                 LockSupport.parkNanos(Duration.ofMillis(random.nextInt(1_500)).toNanos());
                 nodes.get(node).signal("CONT");
@@ -146,8 +146,8 @@ class ClusterFaultsIT {
             }
             case RESTORE -> {
                 operator.awaitFullReplication();
-                Path backup = folder.resolve("backup");
-                end(node, random);
+                Path backup = directory.resolve("backup");
+                stopOrKill(node, random);
                 OperatorActions.copy(data(node), backup);
                 restart(node);
                 operator.awaitFullReplication();
@@ -157,7 +157,7 @@ class ClusterFaultsIT {
             }
             case DAMAGE -> {
                 operator.awaitFullReplication();
-                Path log = data(node).resolve("broker/logs/" + somePartition(random));
+                Path log = data(node).resolve("broker/logs/" + randomPartition(random));
                 whileDown(node, random, () -> System.out.println(OperatorActions.damage(log, random)));
                 operator.awaitFullReplication();
             }
@@ -171,7 +171,7 @@ class ClusterFaultsIT {
                 operator.awaitFullReplication();
             }
             case MOVE -> {
-                TopicPartition partition = somePartition(random);
+                TopicPartition partition = randomPartition(random);
                 List<Integer> all = List.of(node + 1, (node + 1) % NODES + 1, (node + 2) % NODES + 1);
                 operator.move(partition, all.subList(1, 2 + random.nextInt(2)));
                 workload.awaitProgress();
@@ -183,9 +183,9 @@ class ClusterFaultsIT {
                 operator.awaitFullReplication();
             }
             case MIN_ISR -> {
-                String topic = somePartition(random).topic();
+                String topic = randomPartition(random).topic();
                 operator.setMinIsr(topic, "3");
-                end(node, random);
+                stopOrKill(node, random);
                 operator.setMinIsr(topic, "1");
                 workload.awaitProgress();
                 operator.setMinIsr(topic, null);
@@ -194,7 +194,7 @@ class ClusterFaultsIT {
         }
     }
 
-    private static TopicPartition somePartition(Random random) {
+    private static TopicPartition randomPartition(Random random) {
         return new TopicPartition(random.nextBoolean() ? "plain" : "transactional", random.nextInt(3));
     }
 
@@ -209,13 +209,13 @@ class ClusterFaultsIT {
             change.run();
             restartAll();
         } else {
-            end(node, random);
+            stopOrKill(node, random);
             change.run();
             restart(node);
         }
     }
 
-    private void end(int node, Random random) throws InterruptedException {
+    private void stopOrKill(int node, Random random) throws InterruptedException {
         if (random.nextBoolean()) {
             nodes.get(node).kill();
         } else {

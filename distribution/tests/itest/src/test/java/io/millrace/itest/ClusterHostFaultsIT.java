@@ -33,45 +33,45 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterHostFaultsIT {
 
     private static final int FAULTS = Integer.getInteger("millrace.cluster.faults", 5);
-    private static final Duration LONGEST = Duration.ofMinutes(Long.getLong("millrace.cluster.minutes", 600));
+    private static final Duration MAX_DURATION = Duration.ofMinutes(Long.getLong("millrace.cluster.minutes", 600));
     private static final int HOSTS = 3;
     private static final int PORT = 9092;
     private static final String TESTED = "the failure of hosts";
-    private static final long DISK = (1L << 30) + FAULTS * (100L << 20);
+    private static final long DISK_BYTES = (1L << 30) + FAULTS * (100L << 20);
 
     private enum Fault {
         /** One host loses power. */
-        POWER,
+        POWER_LOSS,
         /** The host's network link goes down. */
-        CABLE,
+        LINK_DOWN,
         /** The host is partitioned from the other nodes, but clients still reach it. */
-        SEPARATED,
+        PARTITION,
         /** The host's disk is completely full. */
         FULL_DISK,
         /** All hosts lose power at once. */
-        POWER_OF_ALL
+        POWER_LOSS_OF_ALL
     }
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
+    private Path directory;
     private final List<LoopDisk> disks = new ArrayList<>();
     private final List<Millrace> nodes = new ArrayList<>();
 
     @Test
     @Timeout(36_000)
-    void whatWasAcknowledgedSurvivesWhateverHappensToTheirPowerNetworkAndDisks() throws Throwable {
+    void acknowledgedRecordsSurvivePowerNetworkAndDiskFaults() throws Throwable {
         long seed = Seed.get();
         System.out.println("seed=" + seed);
         Random random = new Random(seed);
         Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
         try (HostNetwork network = HostNetwork.create(HOSTS, TESTED)) {
             try {
-                begin(network);
+                startCluster(network);
                 String bootstrap = nodes.stream().map(Millrace::bootstrap).collect(Collectors.joining(","));
                 try (CrashWorkload workload = new CrashWorkload(bootstrap, (short) -1)) {
                     workload.addKcat();
-                    long end = System.nanoTime() + LONGEST.toNanos();
-                    for (int fault = 0; fault < FAULTS && System.nanoTime() < end; fault++) {
+                    long deadline = System.nanoTime() + MAX_DURATION.toNanos();
+                    for (int fault = 0; fault < FAULTS && System.nanoTime() < deadline; fault++) {
                         workload.awaitProgress();
                         LockSupport.parkNanos(random.nextLong(Duration.ofMillis(700).toNanos()));
                         workload.createTopic();
@@ -80,7 +80,7 @@ class ClusterHostFaultsIT {
                         faults.merge(next, 1, Integer::sum);
                         int host = random.nextInt(HOSTS);
                         System.out.println(LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + (fault + 1) + ": " + next + " of host " + host);
-                        happen(next, host, network, workload, Duration.ofMillis(random.nextInt(5_000)));
+                        inject(next, host, network, workload, Duration.ofMillis(random.nextInt(5_000)));
                         workload.assertTopicsAndOffsetsAreThere(confirmed);
                     }
                     workload.awaitProgress();
@@ -96,41 +96,41 @@ class ClusterHostFaultsIT {
         }
     }
 
-    private void begin(HostNetwork network) throws Exception {
+    private void startCluster(HostNetwork network) throws Exception {
         for (int host = 0; host < HOSTS; host++) {
-            disks.add(LoopDisk.create(Files.createDirectories(folder.resolve("host-" + host)), TESTED, DISK));
+            disks.add(LoopDisk.create(Files.createDirectories(directory.resolve("host-" + host)), TESTED, DISK_BYTES));
             nodes.add(start(network, host, host == 0 ? List.of() : List.of("--join", nodes.getFirst().bootstrap())));
         }
     }
 
     private Millrace start(HostNetwork network, int host, List<String> options) {
-        return Millrace.startAt(network.host(host), PORT, disks.get(host).path().resolve("data"), folder, options);
+        return Millrace.startAt(network.host(host), PORT, disks.get(host).path().resolve("data"), directory, options);
     }
 
-    private void happen(Fault fault, int host, HostNetwork network, CrashWorkload workload, Duration more) throws Throwable {
+    private void inject(Fault fault, int host, HostNetwork network, CrashWorkload workload, Duration extraTime) throws Throwable {
         switch (fault) {
-            case POWER -> {
+            case POWER_LOSS -> {
                 cutPower(host);
                 workload.awaitProgress();
                 disks.get(host).restorePower();
                 nodes.set(host, start(network, host, List.of()));
             }
-            case CABLE -> {
-                network.pull(host);
+            case LINK_DOWN -> {
+                network.disconnect(host);
                 try {
                     workload.awaitProgress();
-                    LockSupport.parkNanos(more.toNanos());
+                    LockSupport.parkNanos(extraTime.toNanos());
                 } finally {
-                    network.plugIn(host);
+                    network.reconnect(host);
                 }
             }
-            case SEPARATED -> {
-                network.separate(host);
+            case PARTITION -> {
+                network.partition(host);
                 try {
                     workload.awaitProgress();
-                    LockSupport.parkNanos(more.toNanos());
+                    LockSupport.parkNanos(extraTime.toNanos());
                 } finally {
-                    network.unite(host);
+                    network.heal(host);
                 }
             }
             case FULL_DISK -> {
@@ -139,13 +139,13 @@ class ClusterHostFaultsIT {
                     workload.awaitProgress();
                     // The host has no space for this topic now, and must still get its replicas later.
                     workload.createTopic();
-                    LockSupport.parkNanos(more.toNanos());
+                    LockSupport.parkNanos(extraTime.toNanos());
                     workload.awaitProgress();
                 } finally {
                     disks.get(host).empty();
                 }
             }
-            case POWER_OF_ALL -> {
+            case POWER_LOSS_OF_ALL -> {
                 for (int each = 0; each < HOSTS; each++) {
                     cutPower(each);
                 }

@@ -21,27 +21,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class ClusterIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final String TOPIC = "orders";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void everyNodeTellsOfAllAndHasTheSamePlugins() throws Exception {
-        Path early = PluginFile.sample("1").writeTo(folder.resolve("early-1.0.0.jar"));
-        Path late = PluginFile.sample("1").writeTo(folder.resolve("late-1.0.0.jar"));
-        try (Millrace first = Millrace.start(folder.resolve("a"))) {
+    void everyNodeReportsAllNodesAndHasTheSamePlugins() throws Exception {
+        Path early = PluginFile.sample("1").writeTo(directory.resolve("early-1.0.0.jar"));
+        Path late = PluginFile.sample("1").writeTo(directory.resolve("late-1.0.0.jar"));
+        try (Millrace first = Millrace.start(directory.resolve("a"))) {
             assertThat(first.get("/status").has("nodes")).as("a single node lists no nodes").isFalse();
-            assertSucceeds("plugin", "install", early.toString(), "--data", folder.resolve("a").toString());
-            try (Millrace second = Millrace.start(folder.resolve("b"), "--join", first.bootstrap())) {
+            assertSucceeds("plugin", "install", early.toString(), "--data", directory.resolve("a").toString());
+            try (Millrace second = Millrace.start(directory.resolve("b"), "--join", first.bootstrap())) {
                 awaitStatus(List.of(first, second), "both nodes", status -> live(status) == 2 && addresses(status) == 2);
                 assertThat(second.awaitPlugin("early")).isEqualTo("1.0.0");
                 // The command returns once the plugin is on all nodes.
-                assertSucceeds("plugin", "install", late.toString(), "--data", folder.resolve("b").toString());
+                assertSucceeds("plugin", "install", late.toString(), "--data", directory.resolve("b").toString());
                 assertThat(first.get("/plugins/late").path("state").asText()).isEqualTo("ACTIVE");
                 int kafka;
-                try (Millrace third = Millrace.start(folder.resolve("c"), "--join", second.bootstrap())) {
+                try (Millrace third = Millrace.start(directory.resolve("c"), "--join", second.bootstrap())) {
                     kafka = third.kafkaPort();
                     assertThat(third.awaitPlugin("early")).isEqualTo("1.0.0");
                     assertThat(third.awaitPlugin("late")).isEqualTo("1.0.0");
@@ -52,22 +52,22 @@ class ClusterIT {
                 }
                 awaitStatus(List.of(first, second), "the killed node to be reported", status -> live(status) == 2 && status.path("state").asText().equals("DEGRADED")
                         && status.path("health").toString().contains("node 3 (127.0.0.1:" + kafka + ") is gone since "));
-                second.await("under-replicated partitions to be reported", LIMIT,
+                second.await("under-replicated partitions to be reported", TIMEOUT,
                         () -> sum(first, second, "kafka_server_replicamanager_underreplicatedpartitions") > 0);
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_activecontrollercount")).isEqualTo(1);
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_offlinepartitionscount")).isZero();
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_fencedbrokercount")).as("both nodes report the fenced broker").isEqualTo(2);
-                Result told = Millrace.command(LIMIT, "status", "--data", folder.resolve("b").toString());
+                Result told = Millrace.command(TIMEOUT, "status", "--data", directory.resolve("b").toString());
                 assertThat(told.exitCode()).as(told.output()).isEqualTo(3);
                 assertThat(told.output()).contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again", "lagging:")
                         .containsPattern(TOPIC + " +0 +\\S+ +\\[[0-9, ]*3");
-                assertSucceeds("plugin", "remove", "early", "--data", folder.resolve("a").toString());
+                assertSucceeds("plugin", "remove", "early", "--data", directory.resolve("a").toString());
                 deleteTopic(first);
                 createTopic(first);
-                try (Millrace third = Millrace.startOn(kafka, folder.resolve("c"))) {
+                try (Millrace third = Millrace.startOn(kafka, directory.resolve("c"))) {
                     // Plugins start in the order of their names.
                     assertThat(third.awaitPlugin("late")).isEqualTo("1.0.0");
-                    third.await("the removed plugin to disappear", LIMIT, () -> !third.answers("/plugins/early"));
+                    third.await("the removed plugin to disappear", TIMEOUT, () -> !third.answers("/plugins/early"));
                     awaitStatus(List.of(first, second, third), "the recreated topic to have all replicas",
                             status -> live(status) == 3 && status.path("state").asText().equals("OK"));
                 }
@@ -88,19 +88,19 @@ class ClusterIT {
     }
 
     private static void assertSucceeds(String... command) throws IOException, InterruptedException {
-        Result result = Millrace.commandWith(Map.of(), LIMIT, command);
+        Result result = Millrace.commandWith(Map.of(), TIMEOUT, command);
         assertThat(result.exitCode()).as(result.output()).isZero();
     }
 
-    private static double sum(Millrace one, Millrace other, String meter) {
-        return one.meter(meter) + other.meter(meter);
+    private static double sum(Millrace one, Millrace other, String metric) {
+        return one.meter(metric) + other.meter(metric);
     }
 
-    private static void awaitStatus(List<Millrace> nodes, String what, Predicate<JsonNode> wanted) {
+    private static void awaitStatus(List<Millrace> nodes, String description, Predicate<JsonNode> condition) {
         for (Millrace node : nodes) {
-            node.await(what, LIMIT, () -> {
+            node.await(description, TIMEOUT, () -> {
                 try {
-                    return wanted.test(node.get("/status"));
+                    return condition.test(node.get("/status"));
                 } catch (IOException | InterruptedException e) {
                     return false;
                 }

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 class CommandLineIT {
 
     private static final Path PROJECT = Path.of("..", "..", "..");
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     /** Examples for the commands that the page leaves to {@code --help}. They run after the page's examples. */
-    private static final String OTHERS = """
+    private static final String EXTRA_EXAMPLES = """
             ```
             $ millrace topic delete orders
             deleted orders
@@ -62,16 +62,16 @@ class CommandLineIT {
             ```
             """;
     /** Commands that other tests cover. */
-    private static final String ELSEWHERE = "start|stop|status|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|"
+    private static final String TESTED_ELSEWHERE = "start|stop|status|capture.*|copy.*|cluster.*|secure|user.*|acl.*|demo|help|"
             + "plugin (new|install|update|rollback|history|remove|leaks|key|sign)|connector|job|group|topic|plugin";
-    private static final Pattern COMPLETED = Pattern.compile("(?m)^function _picocli_millrace_(\\w+)\\(");
+    private static final Pattern COMPLETION_FUNCTION = Pattern.compile("(?m)^function _picocli_millrace_(\\w+)\\(");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void installCommand() throws IOException {
-        Path command = Files.writeString(folder.resolve("millrace"), """
+        Path command = Files.writeString(directory.resolve("millrace"), """
                 #!/bin/sh
                 exec '%s/bin/millrace' "$@"
                 """.formatted(Millrace.home()));
@@ -80,13 +80,13 @@ class CommandLineIT {
 
     @Test
     void everyExampleOfTheCommandsPageDoesWhatThePageShows() throws Exception {
-        Files.writeString(folder.resolve("client.properties"), "security.protocol=PLAINTEXT\n");
+        Files.writeString(directory.resolve("client.properties"), "security.protocol=PLAINTEXT\n");
         packWordCount();
-        try (Millrace millrace = Millrace.start(folder.resolve("data")); UserRepository repository = UserRepository.start(folder)) {
+        try (Millrace millrace = Millrace.start(directory.resolve("data")); UserRepository repository = UserRepository.start(directory)) {
             repository.publish("org.apache.kafka", "connect-file", "4.3.1", Path.of("target", "plugins", "connect-file.jar"));
             Map<String, String> environment = Map.of("localhost:9092", millrace.bootstrap());
             List<PageExample> examples = new ArrayList<>(PageExample.of(Files.readString(PROJECT.resolve("docs/command-line.md"))));
-            examples.addAll(PageExample.of(OTHERS));
+            examples.addAll(PageExample.of(EXTRA_EXAMPLES));
             run(examples, repository.environment(), environment);
             assertThat(commands()).isNotEmpty().allSatisfy(command -> assertThat(examples).extracting(PageExample::command)
                     .anyMatch(example -> example.contains("millrace " + command + " ") || example.endsWith("millrace " + command)));
@@ -95,31 +95,31 @@ class CommandLineIT {
 
     /** Lists the commands that need an example, taken from the shell completion script. */
     private List<String> commands() throws IOException, InterruptedException {
-        return COMPLETED.matcher(Millrace.command(LIMIT, "completion", "bash").output()).results().map(found -> found.group(1).replace('_', ' '))
-                .filter(command -> !command.matches(ELSEWHERE)).toList();
+        return COMPLETION_FUNCTION.matcher(Millrace.command(TIMEOUT, "completion", "bash").output()).results().map(found -> found.group(1).replace('_', ' '))
+                .filter(command -> !command.matches(TESTED_ELSEWHERE)).toList();
     }
 
     /** @param replacements maps text on the page to its value in this test */
-    private void run(List<PageExample> examples, Map<String, String> environment, Map<String, String> places) throws Exception {
+    private void run(List<PageExample> examples, Map<String, String> environment, Map<String, String> replacements) throws Exception {
         assertThat(examples).isNotEmpty();
         for (PageExample example : examples) {
             String command = example.command();
-            for (Map.Entry<String, String> place : places.entrySet()) {
-                command = command.replace(place.getKey(), place.getValue());
+            for (Map.Entry<String, String> replacement : replacements.entrySet()) {
+                command = command.replace(replacement.getKey(), replacement.getValue());
             }
-            Path output = folder.resolve("output");
-            Path errors = folder.resolve("errors");
-            ProcessBuilder builder = new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", command).directory(folder.toFile())
+            Path output = directory.resolve("output");
+            Path errors = directory.resolve("errors");
+            ProcessBuilder builder = new ProcessBuilder("bash", "-e", "-o", "pipefail", "-c", command).directory(directory.toFile())
                     .redirectOutput(output.toFile()).redirectError(errors.toFile());
             builder.environment().putAll(environment());
             builder.environment().putAll(environment);
             Process process = builder.start();
             process.getOutputStream().close();
-            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as("%s exits", command).isTrue();
-            boolean done = process.exitValue() == 0;
-            String printed = Files.readString(done ? output : errors, StandardCharsets.UTF_8);
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("%s exits", command).isTrue();
+            boolean succeeded = process.exitValue() == 0;
+            String printed = Files.readString(succeeded ? output : errors, StandardCharsets.UTF_8);
             if (example.printed() == null || example.printed().equals("...")) {
-                assertThat(done).as("%s: %s", command, printed).isTrue();
+                assertThat(succeeded).as("%s: %s", command, printed).isTrue();
             } else {
                 assertThat(example.prints(printed)).as("%s%nprints%n%s%nand not%n%s", command, printed, example.printed()).isTrue();
             }
@@ -127,20 +127,20 @@ class CommandLineIT {
     }
 
     private Map<String, String> environment() {
-        return Map.of("PATH", folder + ":" + System.getenv("PATH"), "XDG_STATE_HOME", folder.resolve("state").toString(), "MILLRACE_URL", "", "MILLRACE_DATA", "");
+        return Map.of("PATH", directory + ":" + System.getenv("PATH"), "XDG_STATE_HOME", directory.resolve("state").toString(), "MILLRACE_URL", "", "MILLRACE_DATA", "");
     }
 
     /** Builds the first job on the page about stream jobs. */
     private void packWordCount() throws IOException {
         String page = Files.readString(PROJECT.resolve("docs/streams.md"));
         String source = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(page).results().map(block -> block.group(1)).findFirst().orElseThrow();
-        Files.writeString(folder.resolve("WordCount.java"), source);
+        Files.writeString(directory.resolve("WordCount.java"), source);
         tool("javac", "-d", "classes", "-cp", System.getProperty("java.class.path"), "WordCount.java");
         tool("jar", "--create", "--file", "wordcount-1.0.0.jar", "-C", "classes", ".");
     }
 
     private void tool(String name, String... arguments) {
-        String[] here = Stream.of(arguments).map(word -> word.matches("classes|.*\\.java|wordcount.*") ? folder.resolve(word).toString() : word).toArray(String[]::new);
-        assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, here)).isZero();
+        String[] resolved = Stream.of(arguments).map(word -> word.matches("classes|.*\\.java|wordcount.*") ? directory.resolve(word).toString() : word).toArray(String[]::new);
+        assertThat(ToolProvider.findFirst(name).orElseThrow().run(System.out, System.err, resolved)).isZero();
     }
 }

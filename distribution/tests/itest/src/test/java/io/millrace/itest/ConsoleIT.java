@@ -19,22 +19,22 @@ class ConsoleIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void somebodyWithABrowserAloneBringsDataInReadsItAndSetsAGroupBack() throws Exception {
-        Optional<Path> program = Browser.program();
+    void aUserImportsAndReadsDataAndResetsAGroupWithOnlyABrowser() throws Exception {
+        Optional<Path> program = Browser.executable();
         assumeTrue(program.isPresent(), "chromium is not on the PATH; install the Debian package chromium");
-        Path lines = Files.writeString(folder.resolve("lines.txt"), "one\n" + MARKUP + "\n");
-        try (Millrace millrace = Millrace.start(folder.resolve("data")); Browser browser = Browser.open(program.get(), folder, millrace.url() + "/")) {
+        Path lines = Files.writeString(directory.resolve("lines.txt"), "one\n" + MARKUP + "\n");
+        try (Millrace millrace = Millrace.start(directory.resolve("data")); Browser browser = Browser.open(program.get(), directory, millrace.url() + "/")) {
             browser.awaitText("Nothing flows here yet");
 
             browser.click("Plugins");
             install(browser, Path.of("target/plugins/connect-file.jar").toAbsolutePath());
-            install(browser, PluginFile.sample("1.0.0").writeTo(folder.resolve("sample-1.0.0.jar")));
+            install(browser, PluginFile.sample("1.0.0").writeTo(directory.resolve("sample-1.0.0.jar")));
             browser.click("sample");
             browser.click("Update");
-            browser.file(PluginFile.sample("2.0.0").writeTo(folder.resolve("sample-2.0.0.jar")));
+            browser.selectFile(PluginFile.sample("2.0.0").writeTo(directory.resolve("sample-2.0.0.jar")));
             browser.click("Update");
             browser.awaitText("Go back to 1.0.0");
 
@@ -72,24 +72,24 @@ class ConsoleIT {
             browser.click("Reset");
             browser.awaitText("Offsets of readers reset");
             assertThat(millrace.get("/console/data/groups/readers").path("partitions").path(0).path("offset").asInt(-1)).isZero();
-            setSeveralTopicsBack(millrace, browser);
+            resetOffsetsOfSeveralTopics(millrace, browser);
             readAndWriteAvro(millrace, browser);
-            for (String place : List.of("", "topics", "topics/lines", "topics/lines/settings", "groups/readers", "connectors/lines", "new/connector", "edit/connector/lines", "jobs",
+            for (String route : List.of("", "topics", "topics/lines", "topics/lines/settings", "groups/readers", "connectors/lines", "new/connector", "edit/connector/lines", "jobs",
                     "plugins/sample", "access", "topics/lines/messages/0/1", "nodes")) {
-                browser.value("document.querySelector('main > *').isOld = true; location.hash = '#/" + place + "'");
+                browser.value("document.querySelector('main > *').isOld = true; location.hash = '#/" + route + "'");
                 browser.await("!(document.querySelector('main > *') ?? {isOld: true}).isOld && !document.body.innerText.includes('One moment')");
-                assertThat(browser.value("document.activeElement.closest('main') !== null").asBoolean()).as("the focus is in the content of %s", place).isTrue();
-                assertThat(browser.nameless()).as(place).isEmpty();
+                assertThat(browser.value("document.activeElement.closest('main') !== null").asBoolean()).as("the focus is in the content of %s", route).isTrue();
+                assertThat(browser.unnamedElements()).as(route).isEmpty();
             }
             assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/layout.js"))).asText()).isEmpty();
             assertThat(browser.value(Files.readString(Path.of("src/test/resources/console/units.js"))).asText()).isEmpty();
             // Chromium logs the request for a rejected record as a page error.
-            assertThat(browser.complaints()).allMatch(complaint -> complaint.contains("/written"));
+            assertThat(browser.errors()).allMatch(error -> error.contains("/written"));
         }
     }
 
     /** Uses only the keyboard, and checks that the focus is kept. */
-    private static void setSeveralTopicsBack(Millrace millrace, Browser browser) throws Exception {
+    private static void resetOffsetsOfSeveralTopics(Millrace millrace, Browser browser) throws Exception {
         millrace.send("POST", "/console/data/topics", "{\"name\":\"more\",\"partitions\":2}");
         millrace.send("POST", "/console/data/groups/readers/offsets", "{\"topic\":\"more\",\"to\":\"latest\"}");
         browser.value("location.hash = '#/groups/readers'");
@@ -106,7 +106,7 @@ class ConsoleIT {
         Result installed = Millrace.command(Duration.ofSeconds(60), "plugin", "install", Path.of("target/plugins/apicurio-converter").toAbsolutePath().toString(),
                 "--url", millrace.url());
         assertThat(installed.exitCode()).as(installed.output()).isZero();
-        Path orders = Files.writeString(folder.resolve("orders.txt"), "three apples\n");
+        Path orders = Files.writeString(directory.resolve("orders.txt"), "three apples\n");
         try (SchemaRegistry registry = SchemaRegistry.start()) {
             millrace.send("PUT", "/connectors/orders/config", """
                     {"connector.class": "FileStreamSource", "file": "%s", "topic": "orders", "transforms": "hoist",
@@ -139,7 +139,7 @@ class ConsoleIT {
 
     private static void install(Browser browser, Path file) {
         browser.click("Install a plugin");
-        browser.file(file);
+        browser.selectFile(file);
         browser.click("Install");
         browser.awaitText("is active");
     }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class ConsolePagesIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String ACL = "principal=User:a&host=*&permission=ALLOW&operation=READ&resource_type=TOPIC&pattern_type=LITERAL&resource_name=t";
 
     @TempDir
@@ -46,12 +46,12 @@ class ConsolePagesIT {
 
     @BeforeEach
     void findChromium() {
-        assumeTrue(Browser.program().isPresent(), "chromium is not on the PATH; install the Debian package chromium");
-        chromium = Browser.program().orElseThrow();
+        assumeTrue(Browser.executable().isPresent(), "chromium is not on the PATH; install the Debian package chromium");
+        chromium = Browser.executable().orElseThrow();
     }
 
     @Test
-    void onAnOpenNodeBehindAProxyWithAPathPrefix() throws Exception {
+    void onAnUnsecuredNodeBehindAProxyWithAPathPrefix() throws Exception {
         try (PrefixProxy proxy = new PrefixProxy(); Millrace node = Millrace.start(directory.resolve("data"), "--set", "http.public.url=" + proxy.url())) {
             proxy.forwardTo(node.url(), HttpClient.newBuilder());
             try (Browser browser = Browser.open(chromium, directory, proxy.url() + "/console")) {
@@ -76,7 +76,7 @@ class ConsolePagesIT {
                 browser.awaitText("ACLs are off");
                 browser.awaitTexts("main button");
                 browser.inspect("open-access");
-                assertOnlyRefusedRequests(browser);
+                assertOnlyRejectedRequests(browser);
             }
         }
     }
@@ -116,13 +116,13 @@ class ConsolePagesIT {
                 assertThatThrownBy(() -> node.send("DELETE", "/console/data/topics/millrace-configs", null)).hasMessageContaining("internal topic");
                 assertThatThrownBy(() -> node.send("POST", "/console/data/topics/millrace-configs/partitions", "{\"total\":2}")).hasMessageContaining("internal topic");
                 assertThatThrownBy(() -> node.send("PUT", "/console/data/topics/millrace-configs/config", "{\"cleanup.policy\":null}")).hasMessageContaining("internal topic");
-                assertOnlyRefusedRequests(browser);
+                assertOnlyRejectedRequests(browser);
             }
         }
     }
 
     @Test
-    void onASecuredNodeWithEachUsersOwnRights() throws Exception {
+    void onASecuredNodeWithEachUsersOwnPermissions() throws Exception {
         String data = directory.resolve("data").toString();
         Path etc = directory.resolve("etc");
         int kafka = Millrace.freePort();
@@ -145,11 +145,11 @@ class ConsolePagesIT {
                 browser.load(proxy.url() + "/#/topics/orders/messages?key=c1");
                 logIn(browser, "ann", "ann's secret");
                 browser.awaitTexts("summary .offset", "3", "0");
-                useFewRights(browser);
-                assertOnlyRefusedRequests(browser);
+                browseWithFewPermissions(browser);
+                assertOnlyRejectedRequests(browser);
             }
         } finally {
-            Millrace.command(LIMIT, "stop", "--data", data);
+            Millrace.command(TIMEOUT, "stop", "--data", data);
         }
     }
 
@@ -202,7 +202,7 @@ class ConsolePagesIT {
     }
 
     /** Runs as a user who may read the topic orders and nothing else. */
-    private static void useFewRights(Browser browser) throws Exception {
+    private static void browseWithFewPermissions(Browser browser) throws Exception {
         browser.value("location.hash = '#/topics/orders/messages/0/0'");
         browser.click("Resend");
         browser.click("Resend");
@@ -234,8 +234,8 @@ class ConsolePagesIT {
     }
 
     /** Chromium logs every response with an error status. Any other entry is a script or security policy error. */
-    private static void assertOnlyRefusedRequests(Browser browser) {
-        assertThat(browser.complaints()).allMatch(complaint -> complaint.matches(".*responded with a status of 4\\d\\d.*"));
+    private static void assertOnlyRejectedRequests(Browser browser) {
+        assertThat(browser.errors()).allMatch(error -> error.matches(".*responded with a status of 4\\d\\d.*"));
     }
 
     private static void commitOffset(Map<String, Object> client) throws Exception {
@@ -245,7 +245,7 @@ class ConsolePagesIT {
     }
 
     private static void run(String... command) throws Exception {
-        Result result = Millrace.command(LIMIT, command);
+        Result result = Millrace.command(TIMEOUT, command);
         assertThat(result.exitCode()).as(result.output()).isZero();
     }
 

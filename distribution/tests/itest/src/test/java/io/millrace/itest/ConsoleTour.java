@@ -46,7 +46,7 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
     private static final int FILLERS = 1500;
 
     void run() throws Exception {
-        browser.size(1280, 800);
+        browser.resize(1280, 800);
         try (Admin admin = Admin.create(client)) {
             admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
             produce();
@@ -112,10 +112,10 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         assertThat(browser.copy("Copy value")).isEqualTo(ZURICH);
         assertThat(browser.copy("Copy link")).isEqualTo(url + "/#/topics/orders/messages/0/0");
         browser.inspect(scenario + "-search");
-        browser.size(390, 800);
+        browser.resize(390, 800);
         browser.inspect(scenario + "-search-phone");
         assertThat(browser.value("document.documentElement.scrollWidth").asInt()).as("the width on a phone").isLessThanOrEqualTo(390);
-        browser.size(1280, 800);
+        browser.resize(1280, 800);
     }
 
     private void openDownloadAndResend() throws IOException {

@@ -40,11 +40,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CopyIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Map<String, MySqlServer> servers = new HashMap<>();
-    private Path folder;
+    private Path directory;
     private EmbeddedPostgres postgres;
     private Millrace node;
     private int databases;
@@ -53,11 +53,11 @@ class CopyIT {
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
-        folder = temporary;
-        postgres = EmbeddedPostgres.start(folder.resolve("postgres"));
-        node = Millrace.start(folder.resolve("data"));
+        directory = temporary;
+        postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
+        node = Millrace.start(directory.resolve("data"));
         Path driver = Path.of(org.mariadb.jdbc.Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        assertThat(Millrace.command(LIMIT, "plugin", "install", driver.toString(), "--url", node.url()).exitCode()).isZero();
+        assertThat(Millrace.command(TIMEOUT, "plugin", "install", driver.toString(), "--url", node.url()).exitCode()).isZero();
     }
 
     @AfterEach
@@ -102,7 +102,7 @@ class CopyIT {
 
     @ParameterizedTest
     @CsvSource({"postgresql,postgresql", "mariadb,postgresql", "postgresql,mariadb", "mysql,mysql"})
-    void randomSchemasAndChangesArriveThoughTheNodeIsKilled(String from, String to) throws Exception {
+    void randomSchemasAndChangesArriveAlthoughTheNodeIsKilled(String from, String to) throws Exception {
         databases(from, to);
         try (CopyWorkload workload = new CopyWorkload(Seed.get(), source, CopiedTypes.of(source, target))) {
             create();
@@ -114,7 +114,7 @@ class CopyIT {
                 if (round == 3) {
                     node.kill();
                     workload.step();
-                    node = Millrace.start(folder.resolve("data"));
+                    node = Millrace.start(directory.resolve("data"));
                 } else if (round % 2 == 1 || round == 0) {
                     awaitEqual();
                 }
@@ -164,9 +164,9 @@ class CopyIT {
         source.run("CREATE TABLE keyless (v int)", "CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY)", "CREATE TABLE taken (id int PRIMARY KEY)",
                 "CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE)", "CREATE TABLE fine (id serial PRIMARY KEY)");
         target.run("CREATE TABLE taken (id int)");
-        Result refused = copy("create", "refused", source.url().replace("@", ":s3cret@"), target.url(), "--mask", "fine.id=redact", "--exclude-tables", "typo");
-        assertThat(refused.exitCode()).isEqualTo(1);
-        assertThat(refused.output()).contains("keyless: it has no primary key", "scratch: it is unlogged", "already has a table public.taken", "primary key is deferrable",
+        Result rejected = copy("create", "refused", source.url().replace("@", ":s3cret@"), target.url(), "--mask", "fine.id=redact", "--exclude-tables", "typo");
+        assertThat(rejected.exitCode()).isEqualTo(1);
+        assertThat(rejected.output()).contains("keyless: it has no primary key", "scratch: it is unlogged", "already has a table public.taken", "primary key is deferrable",
                 "id is part of the key", "no table typo").doesNotContain("s3cret");
         assertThat(source.rows("SELECT pubname FROM pg_publication UNION SELECT slot_name FROM pg_replication_slots")).isEmpty();
         assertThat(target.rows("SELECT relname FROM pg_class WHERE oid >= 16384")).containsExactly("taken");
@@ -191,7 +191,7 @@ class CopyIT {
         source.run("ALTER TABLE people RENAME card TO pan", "UPDATE people SET id = 3");
         awaitStatus("no stored column card");
         assertThat(target.rows("SELECT * FROM crm.persons")).containsExactly("2" + row);
-        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
+        try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
             List<Path> segments = files.filter(file -> file.toString().matches(".*millrace-copy-" + source.name() + ".*\\.log")).toList();
             assertThat(segments).isNotEmpty().allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).doesNotContain("PRIVATE", "for nothing"));
         }
@@ -216,7 +216,7 @@ class CopyIT {
     }
 
     @Test
-    void changesThatTheBinaryLogHidesStillArrive() throws Exception {
+    void changesThatTheBinlogHidesStillArrive() throws Exception {
         databases("mariadb", "postgresql");
         source.run("CREATE TABLE t (id int PRIMARY KEY, txt_a text)");
         create();
@@ -231,7 +231,7 @@ class CopyIT {
     }
 
     @Test
-    void aLostSlotOrAGapInTheTopicBringsNewSnapshots() throws Exception {
+    void aLostSlotOrAGapInTheTopicTriggersNewSnapshots() throws Exception {
         databases("postgresql", "postgresql");
         source.run("CREATE TABLE t (id int PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)");
         create();
@@ -286,7 +286,7 @@ class CopyIT {
 
     private CopiedDatabase database(String kind) throws Exception {
         if (!kind.equals(CopiedDatabase.POSTGRESQL) && !servers.containsKey(kind)) {
-            servers.put(kind, kind.equals("mysql") ? MySqlServer.start(folder) : MySqlServer.startMariaDb(folder));
+            servers.put(kind, kind.equals("mysql") ? MySqlServer.start(directory) : MySqlServer.startMariaDb(directory));
         }
         return CopiedDatabase.create(kind, servers.containsKey(kind) ? servers.get(kind).address() : "127.0.0.1:" + postgres.port(), "db" + databases++);
     }
@@ -300,17 +300,17 @@ class CopyIT {
     }
 
     private Result copy(String... arguments) throws Exception {
-        return Millrace.command(LIMIT, Stream.of(List.of("copy"), List.of(arguments), List.of("--url", node.url())).flatMap(List::stream).toArray(String[]::new));
+        return Millrace.command(TIMEOUT, Stream.of(List.of("copy"), List.of(arguments), List.of("--url", node.url())).flatMap(List::stream).toArray(String[]::new));
     }
 
     private JsonNode run(String operation) throws Exception {
         node.send("POST", "/copies/" + source.name() + "/" + operation, null);
         await(() -> status().at("/operation/state").asText().matches("done|failed"), true);
-        JsonNode ended = status().get("operation");
-        if (ended.has("error")) {
-            throw new IllegalStateException(ended.get("error").asText());
+        JsonNode finished = status().get("operation");
+        if (finished.has("error")) {
+            throw new IllegalStateException(finished.get("error").asText());
         }
-        return ended.get("result");
+        return finished.get("result");
     }
 
     private JsonNode status() {
@@ -336,9 +336,9 @@ class CopyIT {
     }
 
     private <T> void await(Supplier<T> actual, T expected) {
-        long end = System.nanoTime() + Duration.ofSeconds(Long.getLong("millrace.copy.wait", LIMIT.toSeconds())).toNanos();
+        long deadline = System.nanoTime() + Duration.ofSeconds(Long.getLong("millrace.copy.wait", TIMEOUT.toSeconds())).toNanos();
         while (!actual.get().equals(expected)) {
-            if (System.nanoTime() > end) {
+            if (System.nanoTime() > deadline) {
                 assertThat(actual.get()).as("%s", status()).isEqualTo(expected);
             }
             for (int i = 0; i < 5; i++) {

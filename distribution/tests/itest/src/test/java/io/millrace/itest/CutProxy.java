@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /** A TCP proxy to a local server that can reset all its connections at an arbitrary byte. */
 final class CutProxy implements AutoCloseable {
 
-    private final ServerSocket entrance;
+    private final ServerSocket listener;
     private final int target;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
 
-    private CutProxy(ServerSocket entrance, int target) {
-        this.entrance = entrance;
+    private CutProxy(ServerSocket listener, int target) {
+        this.listener = listener;
         this.target = target;
     }
 
@@ -28,13 +28,13 @@ final class CutProxy implements AutoCloseable {
     }
 
     int port() {
-        return entrance.getLocalPort();
+        return listener.getLocalPort();
     }
 
     private void accept() {
-        while (!entrance.isClosed()) {
+        while (!listener.isClosed()) {
             try {
-                Socket client = entrance.accept();
+                Socket client = listener.accept();
                 open.add(client);
                 Thread.ofVirtual().start(() -> connect(client));
             } catch (IOException _) {
@@ -45,27 +45,27 @@ final class CutProxy implements AutoCloseable {
 
     private void connect(Socket client) {
         try {
-            Socket server = new Socket(entrance.getInetAddress(), target);
+            Socket server = new Socket(listener.getInetAddress(), target);
             open.add(server);
-            Thread.ofVirtual().start(() -> pass(server, client));
-            pass(client, server);
+            Thread.ofVirtual().start(() -> forward(server, client));
+            forward(client, server);
         } catch (IOException _) {
-            end(client);
+            closeSocket(client);
         }
     }
 
-    private void pass(Socket from, Socket to) {
+    private void forward(Socket from, Socket to) {
         try {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException _) {
             // One side disconnected, so both are closed.
         } finally {
-            end(from);
-            end(to);
+            closeSocket(from);
+            closeSocket(to);
         }
     }
 
-    private void end(Socket socket) {
+    private void closeSocket(Socket socket) {
         open.remove(socket);
         try {
             socket.close();
@@ -82,13 +82,13 @@ final class CutProxy implements AutoCloseable {
             } catch (IOException _) {
                 // Already closed.
             }
-            end(socket);
+            closeSocket(socket);
         }
     }
 
     @Override
     public void close() throws IOException {
-        entrance.close();
+        listener.close();
         cut();
     }
 }

@@ -18,34 +18,34 @@ import java.util.stream.Collectors;
  */
 final class DatabaseDifference {
 
-    private static final int SHOWN = 3;
-    private static final int LETTERS = 70;
+    private static final int MAX_DIFFERENCES = 3;
+    private static final int MAX_VALUE_LENGTH = 70;
 
     private DatabaseDifference() {}
 
     /** Returns a readable description of the differences, or an empty string if there are none. */
     static String of(Connection source, String table, Connection copy, String copied) throws SQLException {
         Map<String, String> columns = columns(source, table);
-        Map<String, String> there = columns(copy, copied);
-        if (there.isEmpty()) {
-            return ask(source, "SELECT 1 FROM " + table + " LIMIT 1").isEmpty() ? "" : copied + " does not exist";
+        Map<String, String> copyColumns = columns(copy, copied);
+        if (copyColumns.isEmpty()) {
+            return query(source, "SELECT 1 FROM " + table + " LIMIT 1").isEmpty() ? "" : copied + " does not exist";
         }
         List<String> values = columns.keySet().stream().map(name -> name + "::text").toList();
         // The copied column may have a different type that accepts the same values.
-        List<String> copies = columns.entrySet().stream().map(column -> there.containsKey(column.getKey()) ? column.getKey() + "::text::" + column.getValue() + "::text" : "NULL").toList();
+        List<String> copies = columns.entrySet().stream().map(column -> copyColumns.containsKey(column.getKey()) ? column.getKey() + "::text::" + column.getValue() + "::text" : "NULL").toList();
         if (digest(source, table, values).equals(digest(copy, copied, copies))) {
             return "";
         }
-        return compared(List.copyOf(columns.keySet()), rows(source, table, values), rows(copy, copied, copies), copied);
+        return describeDifferences(List.copyOf(columns.keySet()), rows(source, table, values), rows(copy, copied, copies), copied);
     }
 
     private static String digest(Connection database, String table, List<String> values) throws SQLException {
         String row = values.stream().map(value -> "quote_nullable(" + value + ")").collect(Collectors.joining(", "));
-        return ask(database, "SELECT count(*) || md5(coalesce(string_agg(row, '' ORDER BY row COLLATE \"C\"), '')) FROM (SELECT md5(concat_ws('|', " + row + ")) AS row FROM " + table + ") r")
+        return query(database, "SELECT count(*) || md5(coalesce(string_agg(row, '' ORDER BY row COLLATE \"C\"), '')) FROM (SELECT md5(concat_ws('|', " + row + ")) AS row FROM " + table + ") r")
                 .getFirst();
     }
 
-    private static List<String> ask(Connection database, String sql) throws SQLException {
+    private static List<String> query(Connection database, String sql) throws SQLException {
         try (Statement statement = database.createStatement(); ResultSet row = statement.executeQuery(sql)) {
             List<String> values = new ArrayList<>();
             while (row.next()) {
@@ -86,7 +86,7 @@ final class DatabaseDifference {
         return rows;
     }
 
-    private static String compared(List<String> columns, Map<String, List<String>> source, Map<String, List<String>> copy, String table) {
+    private static String describeDifferences(List<String> columns, Map<String, List<String>> source, Map<String, List<String>> copy, String table) {
         List<String> differences = new ArrayList<>();
         TreeSet<String> keys = new TreeSet<>(source.keySet());
         keys.addAll(copy.keySet());
@@ -99,14 +99,14 @@ final class DatabaseDifference {
             }
             for (int i = 0; i < one.size(); i++) {
                 if (!Objects.equals(one.get(i), other.get(i))) {
-                    differences.add(key + ", " + columns.get(i % columns.size()) + ": " + brief(one.get(i)) + " became " + brief(other.get(i)));
+                    differences.add(key + ", " + columns.get(i % columns.size()) + ": " + abbreviate(one.get(i)) + " became " + abbreviate(other.get(i)));
                 }
             }
         }
-        return table + ": " + differences.size() + " differences, such as " + differences.stream().limit(SHOWN).collect(Collectors.joining("; "));
+        return table + ": " + differences.size() + " differences, such as " + differences.stream().limit(MAX_DIFFERENCES).collect(Collectors.joining("; "));
     }
 
-    private static String brief(String value) {
-        return value == null || value.length() <= LETTERS ? value : value.substring(0, LETTERS) + "... (" + value.length() + ")";
+    private static String abbreviate(String value) {
+        return value == null || value.length() <= MAX_VALUE_LENGTH ? value : value.substring(0, MAX_VALUE_LENGTH) + "... (" + value.length() + ")";
     }
 }

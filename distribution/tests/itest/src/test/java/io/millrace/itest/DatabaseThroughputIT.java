@@ -33,21 +33,21 @@ class DatabaseThroughputIT {
 
     private static final int RANGES = Integer.getInteger("millrace.database.ranges", 0);
     private static final int SINGLE_CHANGES = 1_000;
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(10);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(10);
     /** Whether every record carries its schema, which is the converter's default, instead of plain JSON. */
     static final boolean SCHEMAS = Boolean.getBoolean("millrace.database.schemas");
     static final String[] JSON = SCHEMAS ? new String[0]
-            : Stream.of("key", "value").flatMap(what -> Stream.of("--set", what + ".converter=org.apache.kafka.connect.json.JsonConverter",
-                    "--set", what + ".converter.schemas.enable=false")).toArray(String[]::new);
+            : Stream.of("key", "value").flatMap(side -> Stream.of("--set", side + ".converter=org.apache.kafka.connect.json.JsonConverter",
+                    "--set", side + ".converter.schemas.enable=false")).toArray(String[]::new);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void rowsGoThroughWholeAndTheirPaceIsTold() throws Exception {
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"));
+    void allRowsArriveAndThroughputIsReported() throws Exception {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
                 Connection connection = DriverManager.getConnection(postgres.url(), "postgres", ""); Statement statement = connection.createStatement();
-                Millrace millrace = Millrace.start(folder.resolve("data"), JSON);
+                Millrace millrace = Millrace.start(directory.resolve("data"), JSON);
                 RowMeter meter = new RowMeter("Millrace", millrace.bootstrap(), millrace::output, ProcessHandle.of(millrace.pid()).orElseThrow())) {
             RowMeter.fill(statement);
             millrace.awaitPlugin("jdbc");
@@ -59,7 +59,7 @@ class DatabaseThroughputIT {
                 }
                 if (RowMeter.LANES.contains("snapshot") || RowMeter.LANES.contains("changes") || RowMeter.LANES.contains("delay")) {
                     capture(millrace, postgres, name);
-                    meter.capture(statement, name + ".public.rows", SINGLE_CHANGES, LONGEST_PAUSE);
+                    meter.capture(statement, name + ".public.rows", SINGLE_CHANGES, MAX_PAUSE);
                     millrace.send("DELETE", "/connectors/capture-" + name, "");
                 }
             }
@@ -70,13 +70,13 @@ class DatabaseThroughputIT {
         millrace.send("POST", "/connectors", """
                 {"name": "source-%1$s", "config": {"connector.class": "io.millrace.jdbc.JdbcSourceConnector", %2$s, "table.whitelist": "rows",
                  "mode": "incrementing", "incrementing.column.name": "id", "topic.prefix": "%1$s-", "ranges.per.table": "%3$d"}}""".formatted(name, jdbc, RANGES));
-        meter.pace("JDBC source", () -> meter.end(name + "-rows"));
+        meter.measureThroughput("JDBC source", () -> meter.endOffset(name + "-rows"));
         if (RowMeter.LANES.contains("sink")) {
             statement.execute("CREATE TABLE " + name + " (LIKE rows INCLUDING INDEXES)");
             millrace.send("POST", "/connectors", """
                     {"name": "sink-%1$s", "config": {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", %2$s, "topics": "%1$s-rows",
                      "table.name.format": "%1$s", "consumer.override.auto.offset.reset": "earliest"}}""".formatted(name, jdbc));
-            meter.pace("JDBC sink", () -> RowMeter.number(statement, "SELECT coalesce(max(id), 0) FROM " + name));
+            meter.measureThroughput("JDBC sink", () -> RowMeter.number(statement, "SELECT coalesce(max(id), 0) FROM " + name));
             millrace.send("DELETE", "/connectors/sink-" + name, "");
             assertThat(RowMeter.number(statement, "SELECT count(*) FROM " + name)).isEqualTo(RowMeter.ROWS);
             copy(statement, meter, name);
@@ -93,7 +93,7 @@ class DatabaseThroughputIT {
         statement.execute("TRUNCATE " + table);
         long begin = System.nanoTime();
         long copied = server.copyIn("COPY " + table + " FROM STDIN", rows);
-        meter.tell("a bare COPY, rows/s", copied * 1e9 / (System.nanoTime() - begin));
+        meter.report("a bare COPY, rows/s", copied * 1e9 / (System.nanoTime() - begin));
         // Otherwise the server would vacuum and flush the table during the next measurement.
         statement.execute("DROP TABLE " + table);
         statement.execute("CHECKPOINT");

@@ -21,39 +21,39 @@ import java.util.stream.Stream;
  */
 final class DebianMachine implements AutoCloseable {
 
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Process process;
     private final Path root;
-    private final long inside;
+    private final long namespacePid;
 
     private DebianMachine(Process process, Path root) {
         this.process = process;
         this.root = root;
-        this.inside = process.children().findFirst().orElseThrow().pid();
+        this.namespacePid = process.children().findFirst().orElseThrow().pid();
     }
 
     /** Skips the test, naming {@code tested} and the reason, if the machine cannot be created. */
-    static DebianMachine start(Path folder, String tested) throws IOException, InterruptedException {
+    static DebianMachine start(Path directory, String tested) throws IOException, InterruptedException {
         assumeTrue("root".equals(System.getProperty("user.name")), tested + " is not tested: a private file system needs root");
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), tested + " is not tested: dpkg is not installed");
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemctl")), tested + " is not tested: systemctl is not installed");
         assumeTrue(Files.notExists(Path.of("/etc/millrace")), tested + " is not tested: Millrace is installed on this machine");
-        Path script = copy("debian-machine.sh", folder.resolve("debian-machine.sh"));
-        Path machine = Files.createDirectory(folder.resolve("machine"));
+        Path script = copy("debian-machine.sh", directory.resolve("debian-machine.sh"));
+        Path machine = Files.createDirectory(directory.resolve("machine"));
         Process process = new ProcessBuilder("unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "sh", script.toString(), machine.toString(),
                 System.getProperty("java.home")).redirectErrorStream(true).start();
-        StringBuilder told = new StringBuilder();
+        StringBuilder startupOutput = new StringBuilder();
         BufferedReader output = process.inputReader();
         String line;
         while ((line = output.readLine()) != null && !line.equals("ready")) {
-            told.append(line).append('\n');
+            startupOutput.append(line).append('\n');
         }
-        assumeTrue(line != null, () -> tested + " is not tested: a file system of its own is refused here:\n" + told);
+        assumeTrue(line != null, () -> tested + " is not tested: a file system of its own is refused here:\n" + startupOutput);
         DebianMachine started = new DebianMachine(process, machine.resolve("root"));
         // Packages take this directory as the sign that systemd is running.
         started.run("mv /usr/bin/systemctl /usr/bin/systemctl.real; mkdir -p /run/systemd/system");
-        started.put(copy("systemctl.sh", folder.resolve("systemctl")), "/usr/bin/systemctl");
+        started.put(copy("systemctl.sh", directory.resolve("systemctl")), "/usr/bin/systemctl");
         started.run("chmod 755 /usr/bin/systemctl");
         Result state = started.call("apt-get check");
         if (state.exitCode() != 0) {
@@ -71,17 +71,17 @@ final class DebianMachine implements AutoCloseable {
     }
 
     private List<String> enter(String... command) {
-        return List.of(Stream.concat(Stream.of("nsenter", "--target", Long.toString(inside), "--mount", "--net", "--pid"), Stream.of(command)).toArray(String[]::new));
+        return List.of(Stream.concat(Stream.of("nsenter", "--target", Long.toString(namespacePid), "--mount", "--net", "--pid"), Stream.of(command)).toArray(String[]::new));
     }
 
-    void put(Path file, String place) throws IOException, InterruptedException {
-        Result copied = Result.of(LIMIT, enter("cp", file.toAbsolutePath().toString(), root + place), Map.of());
+    void put(Path file, String destination) throws IOException, InterruptedException {
+        Result copied = Result.of(TIMEOUT, enter("cp", file.toAbsolutePath().toString(), root + destination), Map.of());
         assertThat(copied.exitCode()).as(copied.output()).isZero();
     }
 
     /** Runs a shell command as root in the machine. */
     Result call(String command) throws IOException, InterruptedException {
-        return Result.of(LIMIT, enter("chroot", root.toString(), "env", "-i", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8",
+        return Result.of(TIMEOUT, enter("chroot", root.toString(), "env", "-i", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8",
                 "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", command), Map.of());
     }
 

@@ -38,7 +38,7 @@ class DebianPackageIT {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static Path build() throws IOException, InterruptedException {
         Result built = Result.of(Duration.ofMinutes(2), List.of(DISTRIBUTION.resolve("deb/build").toString()), Map.of());
@@ -49,8 +49,8 @@ class DebianPackageIT {
     }
 
     /** Returns the commands of the page's block that starts with the prefix. */
-    private static List<String> typed(String begin) throws IOException {
-        return PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "installation.md"))).stream().map(PageBlock::text).filter(block -> block.startsWith(begin)).findFirst()
+    private static List<String> commandsOfPage(String prefix) throws IOException {
+        return PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "installation.md"))).stream().map(PageBlock::text).filter(block -> block.startsWith(prefix)).findFirst()
                 .orElseThrow().lines().map(line -> line.replaceFirst("^sudo ", "")).toList();
     }
 
@@ -66,10 +66,10 @@ class DebianPackageIT {
     }
 
     @Test
-    void aServiceIsInstalledClosedUpgradedAndRemoved() throws Exception {
-        try (DebianMachine machine = DebianMachine.start(folder, "the Debian package")) {
+    void aServiceIsInstalledSecuredUpgradedAndRemoved() throws Exception {
+        try (DebianMachine machine = DebianMachine.start(directory, "the Debian package")) {
             machine.put(build(), "/tmp/millrace_1.deb");
-            List<String> install = typed("sudo apt install");
+            List<String> install = commandsOfPage("sudo apt install");
             machine.run("cd /tmp && " + install.getFirst());
             assertThat(machine.run("cd /etc/millrace && stat -c '%U:%G %a %n' . * /var/lib/millrace /usr/share/millrace").lines()).containsExactly(
                     "root:root 755 .", "root:millrace 2750 connectors", "root:millrace 2750 jobs", "root:root 644 logback.xml", "root:root 644 millrace.properties",
@@ -84,9 +84,9 @@ class DebianPackageIT {
             String process = process(machine);
 
             machine.run("echo num.partitions=3 >> /etc/millrace/millrace.properties");
-            List<String> close = typed("sudo millrace secure");
-            machine.run(close.getFirst());
-            machine.run(close.getLast());
+            List<String> secure = commandsOfPage("sudo millrace secure");
+            machine.run(secure.getFirst());
+            machine.run(secure.getLast());
             awaitNode(machine);
             assertThat(machine.run("millrace user add shop --write orders --data /var/lib/millrace")).contains("user shop has the password");
             assertThat(process(machine)).isNotEqualTo(process);
@@ -115,18 +115,18 @@ class DebianPackageIT {
     }
 
     @Test
-    void thePackageCarriesTheLicensesOfWhatItContains() throws Exception {
+    void thePackageIncludesTheLicensesOfItsContents() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "the package is not built: dpkg-deb is not installed");
-        List<String> extract = List.of("dpkg-deb", "--extract", build().toString(), folder.toString());
+        List<String> extract = List.of("dpkg-deb", "--extract", build().toString(), directory.toString());
         Result extracted = Result.of(Duration.ofMinutes(2), extract, Map.of());
         assertThat(extracted.exitCode()).as(extracted.output()).isZero();
 
-        Path doc = folder.resolve("usr/share/doc/millrace");
+        Path doc = directory.resolve("usr/share/doc/millrace");
         String copyright = Files.readString(doc.resolve("copyright"));
         assertThat(copyright).contains("/usr/share/common-licenses/Apache-2.0");
         for (String name : LicenseIndex.licenseFiles(Millrace.home())) {
             Path assembled = Millrace.home().resolve(name);
-            assertThat(folder.resolve("usr/share/millrace").resolve(name)).hasSameBinaryContentAs(assembled);
+            assertThat(directory.resolve("usr/share/millrace").resolve(name)).hasSameBinaryContentAs(assembled);
             assertThat(doc.resolve(name)).hasSameBinaryContentAs(assembled);
             // Debian's policy requires packages to refer to the system's copy of the Apache License.
             if (!name.equals("LICENSE")) {

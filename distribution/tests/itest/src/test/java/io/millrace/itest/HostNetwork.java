@@ -18,7 +18,7 @@ import java.util.Map;
 final class HostNetwork implements AutoCloseable {
 
     /** One host. Prefix a command with {@link #command} to run it there. */
-    record Host(String name, String cable, String address) {
+    record Host(String name, String link, String address) {
 
         List<String> command() {
             // Not "ip netns exec", which would keep every currently mounted disk mounted.
@@ -26,10 +26,10 @@ final class HostNetwork implements AutoCloseable {
         }
     }
 
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String NETWORK = "198.51.100.";
     /** A MAC address that no interface has. */
-    private static final String NO_CARD = "02:00:00:00:00:00";
+    private static final String UNUSED_MAC = "02:00:00:00:00:00";
 
     private final String bridge;
     private final List<Host> hosts = new ArrayList<>();
@@ -41,9 +41,9 @@ final class HostNetwork implements AutoCloseable {
     /** Skips the test, naming {@code tested} and the reason, if the network cannot be created. */
     static HostNetwork create(int hosts, String tested) throws InterruptedException, SocketException {
         assumeTrue("root".equals(System.getProperty("user.name")), tested + " is not tested: a private network needs root");
-        List<String> taken = NetworkInterface.networkInterfaces().filter(card -> card.inetAddresses().anyMatch(address -> address.getHostAddress().startsWith(NETWORK)))
+        List<String> conflicting = NetworkInterface.networkInterfaces().filter(device -> device.inetAddresses().anyMatch(address -> address.getHostAddress().startsWith(NETWORK)))
                 .map(NetworkInterface::getName).toList();
-        assumeTrue(taken.isEmpty(), () -> tested + " is not tested: this machine already has an address in the network " + NETWORK + "0, on " + taken
+        assumeTrue(conflicting.isEmpty(), () -> tested + " is not tested: this machine already has an address in the network " + NETWORK + "0, on " + conflicting
                 + "; an interface named mr...b was left by a killed run of this test; remove it with: ip link delete NAME");
         // Interface names have at most 15 characters.
         String prefix = "mr" + ProcessHandle.current().pid() % 10_000_000;
@@ -51,26 +51,26 @@ final class HostNetwork implements AutoCloseable {
         assumeTrue(ip("link", "add", network.bridge, "type", "bridge", "forward_delay", "0"),
                 tested + " is not tested: iproute2 is not installed, or may not create a bridge here");
         try {
-            must("addr", "add", NETWORK + "1/24", "dev", network.bridge);
-            must("link", "set", network.bridge, "up");
+            ipOrFail("addr", "add", NETWORK + "1/24", "dev", network.bridge);
+            ipOrFail("link", "set", network.bridge, "up");
             for (int index = 0; index < hosts; index++) {
                 network.add(new Host(prefix + "h" + index, prefix + "c" + index, NETWORK + (index + 2)));
             }
             return network;
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException e) {
             network.close();
-            throw failed;
+            throw e;
         }
     }
 
     private void add(Host host) throws InterruptedException {
-        must("netns", "add", host.name());
+        ipOrFail("netns", "add", host.name());
         hosts.add(host);
-        must("link", "add", host.cable(), "type", "veth", "peer", "name", "eth0", "netns", host.name());
-        must("link", "set", host.cable(), "master", bridge, "up");
-        must("-n", host.name(), "addr", "add", host.address() + "/24", "dev", "eth0");
-        must("-n", host.name(), "link", "set", "lo", "up");
-        must("-n", host.name(), "link", "set", "eth0", "up");
+        ipOrFail("link", "add", host.link(), "type", "veth", "peer", "name", "eth0", "netns", host.name());
+        ipOrFail("link", "set", host.link(), "master", bridge, "up");
+        ipOrFail("-n", host.name(), "addr", "add", host.address() + "/24", "dev", "eth0");
+        ipOrFail("-n", host.name(), "link", "set", "lo", "up");
+        ipOrFail("-n", host.name(), "link", "set", "eth0", "up");
     }
 
     Host host(int index) {
@@ -78,34 +78,34 @@ final class HostNetwork implements AutoCloseable {
     }
 
     /** Takes the host's link down, which cuts it off from the other hosts and from clients. */
-    void pull(int index) throws InterruptedException {
-        must("link", "set", hosts.get(index).cable(), "down");
+    void disconnect(int index) throws InterruptedException {
+        ipOrFail("link", "set", hosts.get(index).link(), "down");
     }
 
-    void plugIn(int index) throws InterruptedException {
-        must("link", "set", hosts.get(index).cable(), "up");
+    void reconnect(int index) throws InterruptedException {
+        ipOrFail("link", "set", hosts.get(index).link(), "up");
     }
 
     /** Drops all packets between this host and the other hosts. Clients on this machine still reach all of them. */
-    void separate(int index) throws InterruptedException {
+    void partition(int index) throws InterruptedException {
         for (Host other : hosts) {
             if (other != hosts.get(index)) {
-                must("-n", other.name(), "neigh", "replace", hosts.get(index).address(), "lladdr", NO_CARD, "dev", "eth0", "nud", "permanent");
-                must("-n", hosts.get(index).name(), "neigh", "replace", other.address(), "lladdr", NO_CARD, "dev", "eth0", "nud", "permanent");
+                ipOrFail("-n", other.name(), "neigh", "replace", hosts.get(index).address(), "lladdr", UNUSED_MAC, "dev", "eth0", "nud", "permanent");
+                ipOrFail("-n", hosts.get(index).name(), "neigh", "replace", other.address(), "lladdr", UNUSED_MAC, "dev", "eth0", "nud", "permanent");
             }
         }
     }
 
-    void unite(int index) throws InterruptedException {
+    void heal(int index) throws InterruptedException {
         for (Host other : hosts) {
             if (other != hosts.get(index)) {
-                must("-n", other.name(), "neigh", "del", hosts.get(index).address(), "dev", "eth0");
-                must("-n", hosts.get(index).name(), "neigh", "del", other.address(), "dev", "eth0");
+                ipOrFail("-n", other.name(), "neigh", "del", hosts.get(index).address(), "dev", "eth0");
+                ipOrFail("-n", hosts.get(index).name(), "neigh", "del", other.address(), "dev", "eth0");
             }
         }
     }
 
-    private static void must(String... arguments) throws InterruptedException {
+    private static void ipOrFail(String... arguments) throws InterruptedException {
         if (!ip(arguments)) {
             throw new IllegalStateException("ip " + String.join(" ", arguments) + " failed");
         }
@@ -115,12 +115,12 @@ final class HostNetwork implements AutoCloseable {
         List<String> line = new ArrayList<>(List.of("ip"));
         line.addAll(Arrays.asList(arguments));
         try {
-            Result result = Result.of(LIMIT, line, Map.of());
+            Result result = Result.of(TIMEOUT, line, Map.of());
             if (result.exitCode() != 0) {
                 System.out.println(String.join(" ", line) + ": " + result.output());
             }
             return result.exitCode() == 0;
-        } catch (IOException notInstalled) {
+        } catch (IOException e) {
             return false;
         }
     }

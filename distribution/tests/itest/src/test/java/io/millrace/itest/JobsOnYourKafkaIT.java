@@ -23,33 +23,33 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.COMPAT)
 class JobsOnYourKafkaIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String PROGRAM = "count";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
+    private Path directory;
 
     @Test
-    void everyEventIsCountedOnceWhoeverDoesIt() throws Exception {
-        try (KafkaPeer kafka = KafkaPeer.format(folder.resolve("kafka"))) {
+    void everyEventIsCountedOnceWhenTasksMove() throws Exception {
+        try (KafkaPeer kafka = KafkaPeer.format(directory.resolve("kafka"))) {
             kafka.start();
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrap()))) {
                 admin.createTopics(SpreadEvents.topics(PROGRAM)).all().get();
             }
             String[] options = {"--kafka", kafka.bootstrap(), "--set", "session.timeout.ms=6000"};
-            try (Millrace first = Millrace.start(folder.resolve("first"), options); Millrace second = Millrace.start(folder.resolve("second"), options)) {
-                first.sendFile("POST", "/plugins?filename=measured-1.0.0.jar", PluginFile.of(Measured.class).writeTo(folder.resolve("measured-1.0.0.jar")));
+            try (Millrace first = Millrace.start(directory.resolve("first"), options); Millrace second = Millrace.start(directory.resolve("second"), options)) {
+                first.sendFile("POST", "/plugins?filename=measured-1.0.0.jar", PluginFile.of(Measured.class).writeTo(directory.resolve("measured-1.0.0.jar")));
                 first.send("POST", "/jobs", "{\"name\": \"divided\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\"}}".formatted(Measured.PROGRAM, PROGRAM));
                 SpreadEvents events = new SpreadEvents(kafka.bootstrap());
                 try (events) {
-                    second.await("both nodes to have half of the tasks", LIMIT, () -> tasks(second).equals(List.of(3, 3)));
+                    second.await("both nodes to have half of the tasks", TIMEOUT, () -> tasks(second).equals(List.of(3, 3)));
                     first.signal("STOP");
-                    second.await("the other node to have all tasks", LIMIT, () -> tasks(second).equals(List.of(SpreadEvents.PARTITIONS)));
+                    second.await("the other node to have all tasks", TIMEOUT, () -> tasks(second).equals(List.of(SpreadEvents.PARTITIONS)));
                     first.signal("CONT");
-                    second.await("both nodes to have half of the tasks again", LIMIT, () -> tasks(second).equals(List.of(3, 3)));
+                    second.await("both nodes to have half of the tasks again", TIMEOUT, () -> tasks(second).equals(List.of(3, 3)));
                 }
-                second.await("all events to be counted", LIMIT, () -> events.counted(PROGRAM).equals(events.sent()));
-                System.out.printf("on Kafka, longest gap in each partition's results: %s ms%n", events.silences(PROGRAM));
+                second.await("all events to be counted", TIMEOUT, () -> events.counted(PROGRAM).equals(events.sent()));
+                System.out.printf("on Kafka, longest gap in each partition's results: %s ms%n", events.maxGaps(PROGRAM));
             }
         }
     }
@@ -61,7 +61,7 @@ class JobsOnYourKafkaIT {
             assertThat(job.path("state").asText()).isNotEqualTo("FAILED");
             return job.has("nodes") ? job.path("nodes").findValues("tasks").stream().map(JsonNode::asInt).filter(tasks -> tasks > 0).toList()
                     : List.of(job.path("tasks").asInt());
-        } catch (IOException notNow) {
+        } catch (IOException e) {
             return List.of();
         } catch (InterruptedException e) {
             throw new AssertionError(e);

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /** Uses kcat (librdkafka) to produce {@code 0, 1, ...} idempotently to a topic's first partition until stopped. */
 final class KcatWriter implements AutoCloseable {
 
-    private static final long PACE_NANOS = 2_000_000;
+    private static final long INTERVAL_NANOS = 2_000_000;
 
     private final Process kcat;
     private final Path output;
@@ -36,8 +36,8 @@ final class KcatWriter implements AutoCloseable {
                 "-X", "socket.timeout.ms=5000", "-X", "reconnect.backoff.max.ms=1000").redirectErrorStream(true).redirectOutput(output.toFile());
         try {
             return Optional.of(new KcatWriter(command.start(), output));
-        } catch (IOException notInstalled) {
-            System.out.println("SKIPPED kcat is not part of the load: " + notInstalled.getMessage());
+        } catch (IOException e) {
+            System.out.println("SKIPPED kcat is not part of the load: " + e.getMessage());
             Files.delete(output);
             return Optional.empty();
         }
@@ -49,7 +49,7 @@ final class KcatWriter implements AutoCloseable {
             while (!stopped) {
                 lines.write(number++ + "\n");
                 lines.flush();
-                Pause.ofWriter(PACE_NANOS);
+                Pause.ofWriter(INTERVAL_NANOS);
             }
             return number;
         } catch (IOException ended) {
@@ -61,8 +61,8 @@ final class KcatWriter implements AutoCloseable {
     int stop() throws IOException, InterruptedException {
         stopped = true;
         boolean ended = kcat.waitFor(2, TimeUnit.MINUTES);
-        String said = Files.readString(output);
-        assertThat(ended && kcat.exitValue() == 0).as("kcat has delivered everything:%n%s", said).isTrue();
+        String printed = Files.readString(output);
+        assertThat(ended && kcat.exitValue() == 0).as("kcat has delivered everything:%n%s", printed).isTrue();
         return written.join();
     }
 

@@ -41,17 +41,17 @@ class LedgerFaultsIT {
     private static final int SEEDS = Integer.getInteger("millrace.ledger.seeds", 2);
     private static final int LANES = Integer.getInteger("millrace.ledger.lanes", 2);
     private static final int FAULTS = Integer.getInteger("millrace.ledger.faults", 3);
-    private static final int EVOLUTIONS = Integer.getInteger("millrace.ledger.evolutions", 4);
+    private static final int SCHEMA_CHANGES = Integer.getInteger("millrace.ledger.evolutions", 4);
     /** The maximum time without progress. The total time depends on the machine and is not limited. */
-    private static final Duration LIMIT = Duration.ofSeconds(Integer.getInteger("millrace.ledger.limit", 90));
+    private static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("millrace.ledger.limit", 90));
 
     /** Shortens the time for which a plugin update is monitored before it counts as healthy. */
-    private static final List<String> BRIEFLY_WATCHED = List.of("--set", "connect.update.watch.ms=500");
+    private static final List<String> SHORT_UPDATE_WATCH = List.of("--set", "connect.update.watch.ms=500");
 
-    private enum Fault { NODE_KILLED, SERVER_KILLED, CONNECTIONS_CUT, SESSIONS_ENDED, SOURCES_UPDATED, SINKS_UPDATED }
+    private enum Fault { NODE_KILLED, SERVER_KILLED, CONNECTIONS_CUT, SESSIONS_TERMINATED, SOURCES_UPDATED, SINKS_UPDATED }
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private static Path folder;
+    private static Path directory;
 
     private final int port = Millrace.freePort();
     private EmbeddedPostgres postgres;
@@ -60,14 +60,14 @@ class LedgerFaultsIT {
     private int updates;
 
     @Test
-    void copiesAreEqualWhateverIsKilledUpdatedOrCut() throws Exception {
+    void copiesStayEqualThroughKillsUpdatesAndConnectionResets() throws Exception {
         long first = Seed.get();
         Map<Long, String> unequal = new TreeMap<>();
-        String programs = System.getProperty("millrace.ledger.server");
-        if (programs != null) {
-            Files.createSymbolicLink(Files.createDirectories(folder.resolve("postgres")).resolve("server"), Path.of(programs));
+        String installation = System.getProperty("millrace.ledger.server");
+        if (installation != null) {
+            Files.createSymbolicLink(Files.createDirectories(directory.resolve("postgres")).resolve("server"), Path.of(installation));
         }
-        postgres = EmbeddedPostgres.start(folder.resolve("postgres"));
+        postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
         proxy = CutProxy.to(postgres.port());
         try {
             for (long seed = first; seed < first + SEEDS; seed += LANES) {
@@ -87,8 +87,8 @@ class LedgerFaultsIT {
     private void round(long first, long end, Map<Long, String> unequal) throws Exception {
         System.out.println("-Dseed=" + first + " -Dmillrace.ledger.seeds=" + (end - first));
         List<LedgerLane> lanes = new ArrayList<>();
-        Path data = folder.resolve("data" + first);
-        millrace = Millrace.startOn(port, data, BRIEFLY_WATCHED);
+        Path data = directory.resolve("data" + first);
+        millrace = Millrace.startOn(port, data, SHORT_UPDATE_WATCH);
         try {
             millrace.awaitPlugin("jdbc");
             millrace.awaitPlugin("cdc");
@@ -96,22 +96,22 @@ class LedgerFaultsIT {
                 LedgerLane lane = new LedgerLane(seed, postgres.port());
                 lanes.add(lane);
                 lane.create();
-                lane.begin(EVOLUTIONS);
-                lane.connectors(millrace, proxy.port());
+                lane.start(SCHEMA_CHANGES);
+                lane.createConnectors(millrace, proxy.port());
             }
             Random random = new Random(first);
             for (int i = 0; i < FAULTS; i++) {
                 LockSupport.parkNanos(Duration.ofMillis(500 + random.nextInt(3_000)).toNanos());
                 Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
                 System.out.println(fault);
-                happen(fault, data);
+                inject(fault, data);
             }
             for (LedgerLane lane : lanes) {
-                lane.end();
+                lane.stop();
             }
             long ended = System.nanoTime();
             for (LedgerLane lane : lanes) {
-                String differences = settled(lane);
+                String differences = awaitConvergence(lane);
                 if (!differences.isEmpty()) {
                     unequal.put(lane.seed(), differences);
                     System.out.println("seed " + lane.seed() + ": " + differences + "\ntables were changed by " + String.join("\n", lane.changes()));
@@ -120,7 +120,7 @@ class LedgerFaultsIT {
             System.out.printf("done %d s after the last change%n", Duration.ofNanos(System.nanoTime() - ended).toSeconds());
         } finally {
             for (LedgerLane lane : lanes) {
-                lane.end();
+                lane.stop();
             }
             millrace.close();
             clean(lanes, data, unequal.isEmpty());
@@ -128,27 +128,27 @@ class LedgerFaultsIT {
     }
 
     /** Waits until the copy is equal or stops changing, and returns the remaining differences. */
-    private static String settled(LedgerLane lane) {
+    private static String awaitConvergence(LedgerLane lane) {
         String differences = lane.differences();
-        long moved = System.nanoTime();
-        while (!differences.isEmpty() && System.nanoTime() - moved < LIMIT.toNanos()) {
+        long lastProgress = System.nanoTime();
+        while (!differences.isEmpty() && System.nanoTime() - lastProgress < TIMEOUT.toNanos()) {
             LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
             String now = lane.differences();
-            moved = now.equals(differences) ? moved : System.nanoTime();
+            lastProgress = now.equals(differences) ? lastProgress : System.nanoTime();
             differences = now;
         }
         return differences;
     }
 
-    private void happen(Fault fault, Path data) throws Exception {
+    private void inject(Fault fault, Path data) throws Exception {
         switch (fault) {
             case NODE_KILLED -> {
                 millrace.kill();
-                millrace = Millrace.startOn(port, data, BRIEFLY_WATCHED);
+                millrace = Millrace.startOn(port, data, SHORT_UPDATE_WATCH);
             }
             case SERVER_KILLED -> killServer();
             case CONNECTIONS_CUT -> proxy.cut();
-            case SESSIONS_ENDED -> {
+            case SESSIONS_TERMINATED -> {
                 try (Connection connection = DriverManager.getConnection(postgres.url(), "postgres", ""); Statement statement = connection.createStatement()) {
                     statement.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND datname IS NOT NULL");
                 }
@@ -159,7 +159,7 @@ class LedgerFaultsIT {
     }
 
     private void update(String plugin) throws IOException, InterruptedException {
-        Path file = folder.resolve(plugin + "-" + updates % 2 + ".jar");
+        Path file = directory.resolve(plugin + "-" + updates % 2 + ".jar");
         if (!Files.exists(file)) {
             try (Stream<Path> files = Files.list(Millrace.home().resolve("plugins"))) {
                 PluginFile.versioned(files.filter(bundle -> bundle.getFileName().toString().startsWith("millrace-" + plugin)).findFirst().orElseThrow(), "9.0." + updates % 2, file);
@@ -167,30 +167,30 @@ class LedgerFaultsIT {
         }
         updates++;
         millrace.awaitPlugin(plugin);
-        long begin = System.nanoTime();
+        long start = System.nanoTime();
         try {
             millrace.sendFile("PUT", "/plugins/" + plugin + "?filename=" + plugin + ".jar", file);
-            System.out.printf("updated in %d s%n", Duration.ofNanos(System.nanoTime() - begin).toSeconds());
+            System.out.printf("updated in %d s%n", Duration.ofNanos(System.nanoTime() - start).toSeconds());
         } catch (HttpTimeoutException e) {
             throw new AssertionError("the update of " + plugin + " did not finish:\n" + millrace.output(), e);
-        } catch (IOException refused) {
+        } catch (IOException e) {
             // Connectors may still be failing from the previous fault. The old version then keeps running, and must
             // not lose data either.
-            System.out.println(refused.getMessage());
+            System.out.println(e.getMessage());
         }
     }
 
     private void killServer() throws IOException, InterruptedException {
-        Path owned = folder.resolve("postgres/data/postmaster.pid");
-        ProcessHandle server = ProcessHandle.of(Long.parseLong(Files.readAllLines(owned).getFirst().strip())).orElseThrow();
+        Path pidFile = directory.resolve("postgres/data/postmaster.pid");
+        ProcessHandle server = ProcessHandle.of(Long.parseLong(Files.readAllLines(pidFile).getFirst().strip())).orElseThrow();
         List<ProcessHandle> all = Stream.concat(Stream.of(server), server.descendants()).toList();
         all.forEach(ProcessHandle::destroyForcibly);
         for (ProcessHandle process : all) {
             process.onExit().join();
         }
-        Files.delete(owned);
+        Files.delete(pidFile);
         postgres.close();
-        postgres = EmbeddedPostgres.start(folder.resolve("postgres"), postgres.port());
+        postgres = EmbeddedPostgres.start(directory.resolve("postgres"), postgres.port());
     }
 
     private void clean(List<LedgerLane> lanes, Path data, boolean all) throws IOException, InterruptedException, SQLException {

@@ -40,68 +40,68 @@ class LedgerIT {
     private static final int KILLS = Integer.getInteger("millrace.ledger.kills", 3);
     private static final int WRITERS = 3;
     private static final int ACCOUNTS = 40;
-    private static final int ENTRIES_UNTIL_A_KILL = 150;
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final int ENTRIES_BETWEEN_KILLS = 150;
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String ENTRIES = "SELECT id, account, amount, raw, note FROM entries ORDER BY id";
     private static final String BALANCES = "SELECT id, balance, note FROM accounts ORDER BY id";
 
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
-    private volatile boolean enough;
+    private volatile boolean stopped;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void twoDatabasesAreEqualThoughTheNodeBetweenThemIsKilled() throws Exception {
+    void twoDatabasesAreEqualAlthoughTheNodeBetweenThemIsKilled() throws Exception {
         long seed = Seed.get();
         System.out.println("seed=" + seed);
-        String target = System.getProperty("millrace.ledger.target", "jdbc:sqlite:" + folder.resolve("copy.db"));
+        String target = System.getProperty("millrace.ledger.target", "jdbc:sqlite:" + directory.resolve("copy.db"));
         int port = Millrace.freePort();
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         Millrace millrace = null;
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres")); Connection source = connect(postgres); Connection copy = DriverManager.getConnection(target)) {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres")); Connection source = connect(postgres); Connection copy = DriverManager.getConnection(target)) {
             execute(source, "CREATE TABLE accounts (id int PRIMARY KEY, balance bigint NOT NULL, note text, changed timestamptz NOT NULL DEFAULT now())",
                     "CREATE INDEX ON accounts (changed, id)", "INSERT INTO accounts SELECT n, 1000 FROM generate_series(1, " + ACCOUNTS + ") n",
                     "CREATE TABLE entries (id bigserial PRIMARY KEY, account int NOT NULL, amount numeric(12, 2) NOT NULL, raw bytea, note text)");
             List<Thread> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 Random random = new Random(seed + i);
-                writers.add(Thread.ofPlatform().name("writer " + i).start(() -> move(postgres, random)));
+                writers.add(Thread.ofPlatform().name("writer " + i).start(() -> transfer(postgres, random)));
             }
             millrace = Millrace.startOn(port, data);
             create(millrace, postgres.url(), target);
             for (int kill = 1; kill <= KILLS; kill++) {
-                int wanted = count(copy) + ENTRIES_UNTIL_A_KILL;
-                millrace.await("entries in the copy", LIMIT, () -> count(copy) >= wanted);
+                int expected = count(copy) + ENTRIES_BETWEEN_KILLS;
+                millrace.await("entries in the copy", TIMEOUT, () -> count(copy) >= expected);
                 millrace.kill();
                 millrace = Millrace.startOn(port, data);
             }
-            enough = true;
+            stopped = true;
             for (Thread writer : writers) {
                 writer.join();
             }
             assertThat(failures).isEmpty();
             List<String> entries = rows(source, ENTRIES);
             List<String> balances = rows(source, BALANCES);
-            millrace.await("all entries in the copy", LIMIT, () -> count(copy) >= entries.size() && balances.equals(rows(copy, BALANCES)));
+            millrace.await("all entries in the copy", TIMEOUT, () -> count(copy) >= entries.size() && balances.equals(rows(copy, BALANCES)));
             List<String> copied = rows(copy, ENTRIES);
             assertThat(copied).as("duplicate entries").doesNotHaveDuplicates();
             assertThat(copied).isEqualTo(entries);
             System.out.printf("%d entries in %d accounts are equal after %d kills%n", entries.size(), ACCOUNTS, KILLS);
         } finally {
-            enough = true;
+            stopped = true;
             if (millrace != null) {
                 millrace.close();
             }
         }
     }
 
-    private void move(EmbeddedPostgres postgres, Random random) {
+    private void transfer(EmbeddedPostgres postgres, Random random) {
         try (Connection connection = connect(postgres); PreparedStatement change = connection.prepareStatement(
                 "UPDATE accounts SET balance = balance + ?, note = ?, changed = now() WHERE id = ?");
                 PreparedStatement entry = connection.prepareStatement("INSERT INTO entries (account, amount, raw, note) VALUES (?, ?, ?, ?)")) {
             connection.setAutoCommit(false);
-            while (!enough) {
+            while (!stopped) {
                 int from = 1 + random.nextInt(ACCOUNTS - 1);
                 int amount = random.nextInt(100);
                 // Lock the accounts in ascending order to avoid deadlocks.

@@ -22,7 +22,7 @@ final class LedgerLane {
 
     private static final int WRITERS = 3;
     /** SQL states that concurrent writers must expect: a duplicate key, a deadlock, or a table that was altered. */
-    private static final Set<String> EXPECTED = Set.of("23505", "23502", "40P01", "42703", "42P01", "42804", "55P03", "0A000");
+    private static final Set<String> EXPECTED_SQL_STATES = Set.of("23505", "23502", "40P01", "42703", "42P01", "42804", "55P03", "0A000");
 
     private final long seed;
     private final int port;
@@ -30,7 +30,7 @@ final class LedgerLane {
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final List<String> changes = new ArrayList<>();
-    private volatile boolean enough;
+    private volatile boolean stopped;
 
     /** @param port the port of the server that has both databases */
     LedgerLane(long seed, int port) {
@@ -76,15 +76,15 @@ final class LedgerLane {
     }
 
     /** @param serverPort the port through which the connectors reach the server */
-    void connectors(Millrace millrace, int entrance) throws IOException, InterruptedException {
+    void createConnectors(Millrace millrace, int serverPort) throws IOException, InterruptedException {
         boolean schemas = seed % 2 == 0;
         String json = """
                 "key.converter": "org.apache.kafka.connect.json.JsonConverter", "key.converter.schemas.enable": "%1$s",
                 "value.converter": "org.apache.kafka.connect.json.JsonConverter", "value.converter.schemas.enable": "%1$s\"""".formatted(schemas);
-        String source = "jdbc:postgresql://127.0.0.1:" + entrance + "/" + name();
+        String source = "jdbc:postgresql://127.0.0.1:" + serverPort + "/" + name();
         millrace.send("POST", "/connectors", """
                 {"name": "capture-%1$s", "config": {"connector.class": "io.millrace.cdc.CdcSourceConnector", "topic.prefix": "%1$s",
-                 "database.url": "postgresql://postgres@127.0.0.1:%2$d/%1$s", %3$s}}""".formatted(name(), entrance, json));
+                 "database.url": "postgresql://postgres@127.0.0.1:%2$d/%1$s", %3$s}}""".formatted(name(), serverPort, json));
         millrace.send("POST", "/connectors", """
                 {"name": "copy-%1$s", "config": {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", "topics.regex": "%1$s\\\\.public\\\\..*",
                  "connection.url": "%2$s_copy", "connection.user": "postgres", "insert.mode": "upsert", "pk.mode": "record_key", "delete.enabled": "true",
@@ -101,14 +101,14 @@ final class LedgerLane {
         }
     }
 
-    void begin(int evolutions) {
+    void start(int schemaChanges) {
         for (int i = 0; i < WRITERS; i++) {
             Random random = new Random(seed * 31 + i);
             threads.add(Thread.ofPlatform().name("writer " + seed + "." + i).start(() -> repeat(connection -> transaction(connection, random))));
         }
         Random random = new Random(seed * 31 + WRITERS);
         threads.add(Thread.ofPlatform().name("schema changes " + seed).start(() -> repeat(connection -> {
-            if (changes.size() < evolutions) {
+            if (changes.size() < schemaChanges) {
                 changes.add(tables.evolve(connection, random, 3 * seed + changes.size()));
             }
             LockSupport.parkNanos(Duration.ofMillis(random.nextInt(1_500)).toNanos());
@@ -120,9 +120,9 @@ final class LedgerLane {
     }
 
     private void repeat(Work work) {
-        while (!enough) {
+        while (!stopped) {
             try (Connection connection = connect(name())) {
-                while (!enough) {
+                while (!stopped) {
                     try {
                         work.run(connection);
                     } catch (SQLException e) {
@@ -130,7 +130,7 @@ final class LedgerLane {
                         if (state.startsWith("08") || state.startsWith("57")) {
                             throw e;
                         }
-                        if (!EXPECTED.contains(state)) {
+                        if (!EXPECTED_SQL_STATES.contains(state)) {
                             failures.add(state + " " + e.getMessage());
                         }
                         if (!connection.getAutoCommit()) {
@@ -165,8 +165,8 @@ final class LedgerLane {
         }
     }
 
-    void end() throws InterruptedException {
-        enough = true;
+    void stop() throws InterruptedException {
+        stopped = true;
         for (Thread thread : threads) {
             thread.join();
         }

@@ -24,7 +24,7 @@ final class LedgerTables {
             "numeric(12,2)", "numeric");
 
     private final Map<String, Table> tables = new HashMap<>();
-    private int numbers;
+    private int nameCounter;
 
     private record Column(String name, String type) {
 
@@ -56,7 +56,7 @@ final class LedgerTables {
 
     /** Returns the statements that create the tables, in both the database and its copy. */
     synchronized List<String> create(Random random) {
-        List<String> statements = new ArrayList<>(LedgerValues.OWN_TYPES);
+        List<String> statements = new ArrayList<>(LedgerValues.CUSTOM_TYPES);
         for (int i = 0; i < 3; i++) {
             Table table = table(random, false);
             tables.put(table.name, table);
@@ -69,11 +69,11 @@ final class LedgerTables {
     }
 
     private Table table(Random random, boolean plain) {
-        List<Column> key = LedgerValues.any(random, List.of(List.of(new Column("id", "integer")), List.of(new Column("id", "bigint")), List.of(new Column("\"Key\"", "text")),
+        List<Column> key = LedgerValues.pick(random, List.of(List.of(new Column("id", "integer")), List.of(new Column("id", "bigint")), List.of(new Column("\"Key\"", "text")),
                 List.of(new Column("id", "uuid")), List.of(new Column("a", "integer"), new Column("b", "text"))));
         List<Column> others = IntStream.range(0, 3 + random.nextInt(6))
-                .mapToObj(_ -> new Column("c" + ++numbers, plain ? LedgerValues.plainType(random) : LedgerValues.type(random))).toList();
-        return new Table("t" + ++numbers, key, others);
+                .mapToObj(_ -> new Column("c" + ++nameCounter, plain ? LedgerValues.plainType(random) : LedgerValues.type(random))).toList();
+        return new Table("t" + ++nameCounter, key, others);
     }
 
     private static String definition(Table table) {
@@ -85,29 +85,29 @@ final class LedgerTables {
         return tables.keySet().stream().sorted().toList();
     }
 
-    private synchronized Table any(Random random) {
-        return tables.get(LedgerValues.any(random, names()));
+    private synchronized Table randomTable(Random random) {
+        return tables.get(LedgerValues.pick(random, names()));
     }
 
     /** Returns a statement that changes rows of one table. */
     String change(Random random) {
-        Table table = any(random);
+        Table table = randomTable(random);
         int kind = random.nextInt(100);
         if (kind < 50 || table.others.isEmpty()) {
             return insert(table, random);
         }
         if (kind < 75) {
             List<Column> changed = table.others.stream().filter(_ -> random.nextInt(3) == 0).toList();
-            Column always = LedgerValues.any(random, table.others);
+            Column always = LedgerValues.pick(random, table.others);
             return "UPDATE " + table.name + " SET " + Stream.concat(Stream.of(always), changed.stream().filter(column -> column != always))
                     .map(column -> column.name + " = " + LedgerValues.value(random, column.type)).collect(Collectors.joining(", ")) + " WHERE " + table.condition(random);
         }
         if (kind < 87) {
-            Column moved = LedgerValues.any(random, table.key);
+            Column moved = LedgerValues.pick(random, table.key);
             return "UPDATE " + table.name + " SET " + moved.name + " = " + keyValue(random, moved) + " WHERE " + table.condition(random);
         }
         if (kind < 89) {
-            Column column = LedgerValues.any(random, table.others);
+            Column column = LedgerValues.pick(random, table.others);
             return "UPDATE " + table.name + " SET " + column.name + " = " + LedgerValues.literal(random, column.type);
         }
         return "DELETE FROM " + table.name + " WHERE " + table.condition(random);
@@ -127,23 +127,23 @@ final class LedgerTables {
      * @return a description of the change
      */
     String evolve(Connection database, Random random, long kind) throws SQLException {
-        Table table = any(random);
+        Table table = randomTable(random);
         List<Column> columns = new ArrayList<>(table.others);
         int at = random.nextInt(columns.size());
         Column old = columns.get(at);
-        Column fresh;
+        Column added;
         synchronized (this) {
-            fresh = new Column("c" + ++numbers, LedgerValues.plainType(random));
+            added = new Column("c" + ++nameCounter, LedgerValues.plainType(random));
         }
         String alter = "ALTER TABLE " + table.name;
         switch ((int) (kind % 6)) {
             case 0 -> {
-                columns.add(fresh);
-                alter += " ADD COLUMN " + fresh;
+                columns.add(added);
+                alter += " ADD COLUMN " + added;
             }
             case 1 -> {
-                columns.add(fresh);
-                alter += " ADD COLUMN " + fresh + " NOT NULL DEFAULT " + LedgerValues.literal(random, fresh.type);
+                columns.add(added);
+                alter += " ADD COLUMN " + added + " NOT NULL DEFAULT " + LedgerValues.literal(random, added.type);
             }
             case 2 -> {
                 columns.remove(at);
@@ -153,15 +153,15 @@ final class LedgerTables {
                 if (!LedgerValues.isPlain(old.type)) {
                     return "nothing";
                 }
-                columns.set(at, new Column(fresh.name, old.type));
-                alter += " RENAME COLUMN " + old.name + " TO " + fresh.name;
+                columns.set(at, new Column(added.name, old.type));
+                alter += " RENAME COLUMN " + old.name + " TO " + added.name;
             }
             case 4 -> {
                 List<Column> narrow = columns.stream().filter(column -> WIDER.containsKey(column.type)).toList();
                 if (narrow.isEmpty()) {
                     return "nothing";
                 }
-                Column widened = LedgerValues.any(random, narrow);
+                Column widened = LedgerValues.pick(random, narrow);
                 columns.set(columns.indexOf(widened), new Column(widened.name, WIDER.get(widened.type)));
                 alter += " ALTER COLUMN " + widened.name + " TYPE " + WIDER.get(widened.type);
             }
@@ -170,8 +170,8 @@ final class LedgerTables {
                     table = table(random, true);
                 }
                 columns = table.others;
-                Table made = table;
-                alter = definition(made) + "; " + IntStream.range(0, 20).mapToObj(_ -> insert(made, random)).collect(Collectors.joining("; "));
+                Table created = table;
+                alter = definition(created) + "; " + IntStream.range(0, 20).mapToObj(_ -> insert(created, random)).collect(Collectors.joining("; "));
             }
         }
         try (Statement statement = database.createStatement()) {

@@ -53,16 +53,16 @@ final class LedgerValues {
     }
 
     /** Creates the user-defined types among them. */
-    static final List<String> OWN_TYPES = List.of("CREATE TYPE ledger_mood AS ENUM ('so so', 'Ok')", "CREATE TYPE ledger_address AS (street text, zip int)");
+    static final List<String> CUSTOM_TYPES = List.of("CREATE TYPE ledger_mood AS ENUM ('so so', 'Ok')", "CREATE TYPE ledger_address AS (street text, zip int)");
 
     private LedgerValues() {}
 
     static String plainType(Random random) {
-        return any(random, List.copyOf(PLAIN.keySet()));
+        return pick(random, List.copyOf(PLAIN.keySet()));
     }
 
     static String type(Random random) {
-        return random.nextInt(3) == 0 ? plainType(random) : any(random, List.copyOf(OTHERS.keySet()));
+        return random.nextInt(3) == 0 ? plainType(random) : pick(random, List.copyOf(OTHERS.keySet()));
     }
 
     static boolean isPlain(String type) {
@@ -74,17 +74,17 @@ final class LedgerValues {
         if (random.nextInt(6) == 0) {
             return "NULL";
         }
-        String letters = "(SELECT string_agg(md5(n || '" + random.nextInt() + "'), '') FROM generate_series(1, " + (80 + random.nextInt(800)) + ") n)";
+        String largeText = "(SELECT string_agg(md5(n || '" + random.nextInt() + "'), '') FROM generate_series(1, " + (80 + random.nextInt(800)) + ") n)";
         if (random.nextInt(LARGE) == 0) {
             switch (type) {
                 case "text":
-                    return letters;
+                    return largeText;
                 case "bytea":
-                    return "decode(" + letters + ", 'hex')";
+                    return "decode(" + largeText + ", 'hex')";
                 case "jsonb":
-                    return "jsonb_build_object('large', " + letters + ")";
+                    return "jsonb_build_object('large', " + largeText + ")";
                 case "xml":
-                    return "('<a>' || " + letters + " || '</a>')::xml";
+                    return "('<a>' || " + largeText + " || '</a>')::xml";
                 case "integer[]", "numeric(8,2)[]", "double precision[]", "text[]":
                     return "(SELECT array_agg((hashint4(n + " + random.nextInt(1_000_000) + ") % 999999)::" + type.replace("[]", "") + ") FROM generate_series(1, "
                             + (1_000 + random.nextInt(3_000)) + ") n)";
@@ -97,10 +97,10 @@ final class LedgerValues {
 
     static String literal(Random random, String type) {
         List<String> literals = PLAIN.containsKey(type) ? PLAIN.get(type) : OTHERS.get(type);
-        return literals == null ? "NULL" : "'" + any(random, literals).replace("'", "''") + "'::" + type;
+        return literals == null ? "NULL" : "'" + pick(random, literals).replace("'", "''") + "'::" + type;
     }
 
-    static <T> T any(Random random, List<T> list) {
+    static <T> T pick(Random random, List<T> list) {
         return list.get(random.nextInt(list.size()));
     }
 }

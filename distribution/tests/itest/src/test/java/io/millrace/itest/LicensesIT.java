@@ -43,7 +43,7 @@ class LicensesIT {
     }
 
     @Test
-    void everyEntryNamesOnlyWhatIsShipped() {
+    void everyEntryNamesOnlyShippedComponents() {
         Set<String> components = shipped.components().keySet();
         List<String> stale = entries.stream()
                 .flatMap(entry -> entry.contents().stream())
@@ -84,13 +84,13 @@ class LicensesIT {
             reproduced.append(withoutWhitespace(Files.readString(HOME.resolve(name))));
         }
         List<String> missing = new ArrayList<>();
-        shipped.carriedTexts().forEach((location, text) -> {
+        shipped.embeddedTexts().forEach((location, text) -> {
             if (!isApacheLicense(text) && reproduced.indexOf(withoutWhitespace(text)) < 0) {
                 missing.add(location);
             }
         });
 
-        assertThat(shipped.carriedTexts()).isNotEmpty();
+        assertThat(shipped.embeddedTexts()).isNotEmpty();
         assertThat(missing).as("not in licenses/; extract it in distribution/assembly/src/main/ant/licenses.xml")
                 .isEmpty();
     }

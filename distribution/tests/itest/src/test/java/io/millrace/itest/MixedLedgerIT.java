@@ -25,39 +25,39 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.FAULTS)
 class MixedLedgerIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
     private enum Fault { NODE_KILLED, MARIADB_KILLED, CONNECTIONS_CUT }
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
+    private Path directory;
     private final int port = Millrace.freePort();
     private Millrace millrace;
 
     @Test
     @Timeout(36_000)
-    void databasesOfThreeMakesAreEqualWhateverIsKilledOrCut() throws Exception {
+    void threeKindsOfDatabaseStayEqualThroughKillsAndConnectionResets() throws Exception {
         long seed = Seed.get();
         System.out.println("-Dseed=" + seed);
         Random random = new Random(seed);
-        try (MySqlServer maria = MySqlServer.startMariaDb(folder); EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"));
+        try (MySqlServer maria = MySqlServer.startMariaDb(directory); EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"));
                 CutProxy proxy = CutProxy.to(postgres.port())) {
             maria.run("CREATE DATABASE shop", "CREATE DATABASE back");
             String source = "jdbc:mariadb://" + maria.address() + "/shop?user=root";
-            List<String> copies = List.of("jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?user=postgres", "jdbc:sqlite:" + folder.resolve("copy.db"),
+            List<String> copies = List.of("jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?user=postgres", "jdbc:sqlite:" + directory.resolve("copy.db"),
                     source.replace("/shop", "/back"));
-            millrace = Millrace.startOn(port, folder.resolve("data"));
-            try (Payments payments = Payments.begin(source, seed)) {
+            millrace = Millrace.startOn(port, directory.resolve("data"));
+            try (Payments payments = Payments.start(source, seed)) {
                 connect(maria, proxy, copies);
                 for (int i = 0; i < Integer.getInteger("millrace.ledger.mixed", 3); i++) {
                     Set<String> before = Payments.rows(copies.getLast());
-                    millrace.await("changes in the last copy", LIMIT, () -> !Payments.rows(copies.getLast()).equals(before));
+                    millrace.await("changes in the last copy", TIMEOUT, () -> !Payments.rows(copies.getLast()).equals(before));
                     if (i % 3 == 0) {
                         payments.addColumn();
                     }
-                    happen(Fault.values()[random.nextInt(Fault.values().length)], maria, proxy);
+                    inject(Fault.values()[random.nextInt(Fault.values().length)], maria, proxy);
                 }
-                assertThat(payments.end()).as("failures of the application").isEmpty();
+                assertThat(payments.stop()).as("failures of the application").isEmpty();
                 assertEqual(Payments.rows(source), copies);
             } finally {
                 millrace.close();
@@ -65,12 +65,12 @@ class MixedLedgerIT {
         }
     }
 
-    private void happen(Fault fault, MySqlServer maria, CutProxy proxy) throws Exception {
+    private void inject(Fault fault, MySqlServer maria, CutProxy proxy) throws Exception {
         System.out.println(fault);
         switch (fault) {
             case NODE_KILLED -> {
                 millrace.kill();
-                millrace = Millrace.startOn(port, folder.resolve("data"));
+                millrace = Millrace.startOn(port, directory.resolve("data"));
             }
             case MARIADB_KILLED -> maria.crash();
             case CONNECTIONS_CUT -> proxy.cut();
@@ -80,8 +80,8 @@ class MixedLedgerIT {
     private static void assertEqual(Set<String> rows, List<String> copies) {
         assertThat(rows).isNotEmpty();
         for (String copy : copies) {
-            long end = System.nanoTime() + LIMIT.toNanos();
-            while (!Payments.rows(copy).equals(rows) && System.nanoTime() < end) {
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
+            while (!Payments.rows(copy).equals(rows) && System.nanoTime() < deadline) {
                 Pause.aMoment();
             }
             assertThat(Payments.rows(copy)).as(copy).containsExactlyInAnyOrderElementsOf(rows);
@@ -92,13 +92,13 @@ class MixedLedgerIT {
     private void connect(MySqlServer maria, CutProxy proxy, List<String> copies) throws Exception {
         millrace.awaitPlugin("jdbc");
         millrace.awaitPlugin("cdc");
-        Result installed = Millrace.command(LIMIT, "plugin", "install", "mvn:io.debezium:debezium-connector-mariadb:3.6.1.Final", "--data", folder.resolve("data").toString());
+        Result installed = Millrace.command(TIMEOUT, "plugin", "install", "mvn:io.debezium:debezium-connector-mariadb:3.6.1.Final", "--data", directory.resolve("data").toString());
         assertThat(installed.exitCode()).as(installed.output()).isZero();
         millrace.sendFile("POST", "/plugins?filename=sqlite.jar", LedgerIT.driver(copies.get(1)));
         millrace.send("PUT", "/connectors/from-mariadb/config", """
                 {"connector.class": "io.millrace.cdc.binlog.BinlogSourceConnector", "topic.prefix": "maria", "database.url": "mariadb://root@%s/shop"}""".formatted(maria.address()));
         sink("to-postgres", "maria.shop.payments", copies.getFirst());
-        millrace.await("the table in PostgreSQL", LIMIT, () -> !Payments.rows(copies.getFirst()).isEmpty());
+        millrace.await("the table in PostgreSQL", TIMEOUT, () -> !Payments.rows(copies.getFirst()).isEmpty());
         millrace.send("PUT", "/connectors/from-postgres/config", """
                 {"connector.class": "io.millrace.cdc.CdcSourceConnector", "topic.prefix": "pg", "database.url": "postgresql://postgres@127.0.0.1:%d/postgres"}""".formatted(proxy.port()));
         sink("to-sqlite", "pg.public.payments", copies.get(1));

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class MySqlServer implements AutoCloseable {
 
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Path MARIADB = Path.of("/usr/sbin/mariadbd");
 
     private final String kind;
@@ -43,12 +43,12 @@ final class MySqlServer implements AutoCloseable {
     }
 
     /** Starts MySQL, or skips the test if it is not installed. */
-    static MySqlServer start(Path folder) throws IOException, InterruptedException {
-        Optional<Path> program = program();
+    static MySqlServer start(Path directory) throws IOException, InterruptedException {
+        Optional<Path> program = findMysqld();
         assumeTrue(program.isPresent(), "no MySQL server was found on the PATH or in -Dmysql.home; install conda-forge's package mysql-server");
         String server = program.get().toString();
-        Path data = folder.resolve("mysql");
-        Path log = folder.resolve("mysql.log");
+        Path data = directory.resolve("mysql");
+        Path log = directory.resolve("mysql.log");
         List<String> common = List.of("--no-defaults", "--user=" + System.getProperty("user.name"), "--datadir=" + data);
         run(log, Stream.concat(Stream.of(server), Stream.concat(common.stream(), Stream.of("--initialize-insecure"))).toList());
         int port = FreePort.find();
@@ -59,10 +59,10 @@ final class MySqlServer implements AutoCloseable {
     }
 
     /** Starts Debian's MariaDB with a binlog that is as durable as the tables, or skips the test if it is missing. */
-    static MySqlServer startMariaDb(Path folder) throws IOException, InterruptedException {
+    static MySqlServer startMariaDb(Path directory) throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(MARIADB), "MariaDB is not installed (Debian's package mariadb-server)");
-        Path data = folder.resolve("mariadb");
-        Path log = folder.resolve("mariadb.log");
+        Path data = directory.resolve("mariadb");
+        Path log = directory.resolve("mariadb.log");
         String user = "--user=" + System.getProperty("user.name");
         run(log, List.of("mariadb-install-db", "--no-defaults", user, "--datadir=" + data, "--auth-root-authentication-method=normal", "--skip-test-db"));
         int port = FreePort.find();
@@ -72,9 +72,9 @@ final class MySqlServer implements AutoCloseable {
 
     private MySqlServer launch() throws IOException {
         process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        long end = System.nanoTime() + LIMIT.toNanos();
-        while (!answers()) {
-            if (System.nanoTime() > end || !process.isAlive()) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!isReady()) {
+            if (System.nanoTime() > deadline || !process.isAlive()) {
                 process.destroyForcibly();
                 throw new AssertionError(kind + " failed to start: " + Files.readString(log));
             }
@@ -90,10 +90,10 @@ final class MySqlServer implements AutoCloseable {
     }
 
     /** Checks the version, because Debian's {@code mysqld} is MariaDB. */
-    private static Optional<Path> program() {
+    private static Optional<Path> findMysqld() {
         String home = System.getProperty("mysql.home");
         return (home == null ? Arrays.stream(System.getenv("PATH").split(File.pathSeparator)).map(Path::of) : Stream.of(Path.of(home, "bin")))
-                .map(folder -> folder.resolve("mysqld")).filter(Files::isExecutable).filter(program -> {
+                .map(directory -> directory.resolve("mysqld")).filter(Files::isExecutable).filter(program -> {
                     try {
                         return !Result.of(Duration.ofSeconds(20), List.of(program.toString(), "--version"), java.util.Map.of()).output().contains("MariaDB");
                     } catch (IOException | InterruptedException e) {
@@ -108,7 +108,7 @@ final class MySqlServer implements AutoCloseable {
         }
     }
 
-    private boolean answers() {
+    private boolean isReady() {
         try {
             run("SELECT 1");
             return true;

@@ -14,7 +14,7 @@ final class MySqlTypes {
     /** @param values SQL expressions */
     record Sample(String type, List<String> values) {}
 
-    private static final String[] TEXTS = {"''", "'ü€😀'", "concat('a', char(0), '\\\\''\"')", "' a'"};
+    private static final String[] STRINGS = {"''", "'ü€😀'", "concat('a', char(0), '\\\\''\"')", "' a'"};
     private static final String[] BYTES = {"''", "x'00'", "x'ff0080'", "x'0100'"};
 
     private MySqlTypes() {}
@@ -48,7 +48,7 @@ final class MySqlTypes {
         add(samples, "TIME(4)", "'-00:00:00.0001'", "'23:59:59.9999'");
         add(samples, "TIME(6)", "'-00:00:00.000001'", "'838:59:58.999999'", "'-838:59:58.999999'", "'00:00:00.000249'");
         add(samples, "YEAR", "0", "1901", "2155");
-        Stream.of("CHAR(5)", "CHAR(255)", "VARCHAR(300)", "TINYTEXT", "TEXT", "MEDIUMTEXT", "LONGTEXT").forEach(type -> add(samples, type, TEXTS));
+        Stream.of("CHAR(5)", "CHAR(255)", "VARCHAR(300)", "TINYTEXT", "TEXT", "MEDIUMTEXT", "LONGTEXT").forEach(type -> add(samples, type, STRINGS));
         add(samples, "VARCHAR(9) CHARACTER SET latin1", "'ü€ '", "_latin1 x'81'");
         add(samples, "VARCHAR(9) CHARACTER SET utf16", "'ü€😀'");
         add(samples, "NATIONAL CHAR(3)", "'ü€'");

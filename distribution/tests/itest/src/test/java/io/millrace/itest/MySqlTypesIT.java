@@ -33,27 +33,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Suite.COMPAT)
 class MySqlTypesIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int ROWS = 8;
-    private static final int FROM_LOG = 100;
+    private static final int FIRST_BINLOG_ID = 100;
     private static final String LISTED = "SELECT upper(t.name) FROM mysql.help_topic t JOIN mysql.help_category c USING (help_category_id) WHERE c.name = 'Data Types'"
             + " UNION SELECT upper(plugin_name) FROM information_schema.plugins WHERE plugin_type = 'DATA TYPE'";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"mariadb", "mysql"})
-    void everyTypeIsTheSameFromSnapshotsFromTheLogAndInTheCopy(String kind) throws Exception {
+    void everyTypeIsTheSameInSnapshotsTheBinlogAndTheCopy(String kind) throws Exception {
         boolean mariaDb = kind.equals("mariadb");
         List<Sample> samples = MySqlTypes.of(mariaDb);
-        try (MySqlServer server = mariaDb ? MySqlServer.startMariaDb(folder) : MySqlServer.start(folder);
-                Millrace millrace = Millrace.startWith(Map.of("TZ", "Europe/Berlin"), folder.resolve("data"))) {
-            SoftAssertions all = new SoftAssertions();
+        try (MySqlServer server = mariaDb ? MySqlServer.startMariaDb(directory) : MySqlServer.start(directory);
+                Millrace millrace = Millrace.startWith(Map.of("TZ", "Europe/Berlin"), directory.resolve("data"))) {
+            SoftAssertions softly = new SoftAssertions();
             server.run("CREATE DATABASE shop CHARACTER SET utf8mb4", "CREATE DATABASE copy", "CREATE USER app@'%' IDENTIFIED BY 'pw'", "GRANT ALL ON *.* TO app@'%'",
                     IntStream.range(0, samples.size()).mapToObj(i -> "c" + i + " " + samples.get(i).type() + " NULL")
                             .collect(Collectors.joining(", ", "CREATE TABLE shop.types (id int PRIMARY KEY, ", ")")), "CREATE TABLE copy.types LIKE shop.types");
-            all.assertThat(typesOf(server, "shop")).as("the types with samples").containsAll(listedTypes(server));
+            softly.assertThat(typesOf(server, "shop")).as("the types with samples").containsAll(listedTypes(server));
             insert(server, samples, 0);
             install(millrace, mariaDb);
             millrace.send("PUT", "/connectors/capture/config", """
@@ -62,21 +62,21 @@ class MySqlTypesIT {
                     "auto.offset.reset", "earliest"), new StringDeserializer(), new StringDeserializer())) {
                 consumer.assign(List.of(new TopicPartition("my.shop.types", 0)));
                 List<JsonNode> snapshot = rows(millrace, consumer, ROWS);
-                insert(server, samples, FROM_LOG);
-                List<JsonNode> log = rows(millrace, consumer, ROWS);
-                copy(all, millrace, server, kind, samples);
+                insert(server, samples, FIRST_BINLOG_ID);
+                List<JsonNode> binlog = rows(millrace, consumer, ROWS);
+                copy(softly, millrace, server, kind, samples);
                 millrace.send("POST", "/connectors/capture/signals?type=execute-snapshot", null);
-                List<JsonNode> again = rows(millrace, consumer, 2 * ROWS);
+                List<JsonNode> laterSnapshot = rows(millrace, consumer, 2 * ROWS);
                 for (int row = 0; row < ROWS; row++) {
                     for (int i = 0; i < samples.size(); i++) {
                         JsonNode expected = comparable(samples.get(i), snapshot.get(row).get("c" + i));
-                        String what = samples.get(i).type() + " " + value(samples.get(i), row);
-                        all.assertThat((Object) comparable(samples.get(i), log.get(row).get("c" + i))).as("%s from the binlog", what).isEqualTo(expected);
-                        all.assertThat((Object) comparable(samples.get(i), again.get(row).get("c" + i))).as("%s from a later snapshot", what).isEqualTo(expected);
+                        String description = samples.get(i).type() + " " + value(samples.get(i), row);
+                        softly.assertThat((Object) comparable(samples.get(i), binlog.get(row).get("c" + i))).as("%s from the binlog", description).isEqualTo(expected);
+                        softly.assertThat((Object) comparable(samples.get(i), laterSnapshot.get(row).get("c" + i))).as("%s from a later snapshot", description).isEqualTo(expected);
                     }
                 }
             }
-            all.assertAll();
+            softly.assertAll();
         }
     }
 
@@ -114,22 +114,22 @@ class MySqlTypesIT {
         millrace.awaitPlugin("jdbc");
         millrace.awaitPlugin("cdc");
         if (mariaDb) {
-            Result installed = Millrace.command(LIMIT, "plugin", "install", "mvn:io.debezium:debezium-connector-mariadb:3.6.1.Final", "--data", folder.resolve("data").toString());
+            Result installed = Millrace.command(TIMEOUT, "plugin", "install", "mvn:io.debezium:debezium-connector-mariadb:3.6.1.Final", "--data", directory.resolve("data").toString());
             assertThat(installed.output()).contains("ACTIVE");
         } else {
             millrace.sendFile("POST", "/plugins?filename=debezium-connector-mysql-plugin.tar.gz", Path.of("target", "plugins", "debezium-connector-mysql-plugin.tar.gz"));
         }
     }
 
-    private static void copy(SoftAssertions all, Millrace millrace, MySqlServer server, String kind, List<Sample> samples) throws Exception {
+    private static void copy(SoftAssertions softly, Millrace millrace, MySqlServer server, String kind, List<Sample> samples) throws Exception {
         millrace.send("PUT", "/connectors/sink/config", """
                 {"connector.class": "io.millrace.jdbc.JdbcSinkConnector", "connection.url": "jdbc:%s://%s/copy", "connection.user": "app", "connection.password": "pw",
                  "topics": "my.shop.types", "table.name.format": "copy.types", "insert.mode": "upsert", "pk.mode": "record_key"}""".formatted(kind, server.address()));
-        millrace.await("the copy", LIMIT, () -> server.column("SELECT id FROM copy.types").size() == 2 * ROWS || millrace.output().contains("sink-0 failed"));
-        all.assertThat(millrace.send("GET", "/connectors/sink/errors", null).findValuesAsText("message")).isEmpty();
+        millrace.await("the copy", TIMEOUT, () -> server.column("SELECT id FROM copy.types").size() == 2 * ROWS || millrace.output().contains("sink-0 failed"));
+        softly.assertThat(millrace.send("GET", "/connectors/sink/errors", null).findValuesAsText("message")).isEmpty();
         for (int i = 0; i < samples.size(); i++) {
             String same = samples.get(i).type().equals("JSON") ? "a.c%1$d <=> b.c%1$d" : "a.c%1$d <=> b.c%1$d AND CAST(a.c%1$d AS BINARY) <=> CAST(b.c%1$d AS BINARY)";
-            all.assertThat(server.column("SELECT id FROM shop.types a JOIN copy.types b USING (id) WHERE NOT (" + same.formatted(i) + ")"))
+            softly.assertThat(server.column("SELECT id FROM shop.types a JOIN copy.types b USING (id) WHERE NOT (" + same.formatted(i) + ")"))
                     .as("rows whose %s differs in the copy", samples.get(i).type()).isEmpty();
         }
     }
@@ -145,7 +145,7 @@ class MySqlTypesIT {
 
     private static List<JsonNode> rows(Millrace millrace, KafkaConsumer<String, String> consumer, int count) throws IOException {
         List<String> values = new ArrayList<>();
-        millrace.await(count + " rows", LIMIT, () -> {
+        millrace.await(count + " rows", TIMEOUT, () -> {
             consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
             return values.size() >= count;
         });

@@ -52,13 +52,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.COMPAT)
 class OnYourKafkaIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int TASKS = 9;
 
     private static KafkaPeer kafka;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
     static void startKafka(@TempDir Path home) throws Exception {
@@ -118,10 +118,10 @@ class OnYourKafkaIT {
         }
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + LIMIT.toNanos();
+    private static void await(String description, BooleanSupplier condition) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(end);
+            assertThat(System.nanoTime()).as(description).isLessThan(end);
             Pause.aMoment();
         }
     }
@@ -136,29 +136,29 @@ class OnYourKafkaIT {
 
     /** {@code -Dmillrace.changes=} sets how often the connectors move to Millrace and back. */
     @Test
-    void connectorsGoOnAtTheirOffsetsThereAndBack() throws Exception {
-        Path source = folder.resolve("source.txt");
-        Path delivered = folder.resolve("delivered.txt");
-        Path plugins = Files.createDirectories(folder.resolve("plugins"));
-        Result unpacked = Result.of(LIMIT, List.of("tar", "-xzf", Path.of("target/plugins/debezium-connector-postgres-plugin.tar.gz").toAbsolutePath().toString(), "-C",
+    void connectorsResumeFromTheirOffsetsInBothDirections() throws Exception {
+        Path source = directory.resolve("source.txt");
+        Path delivered = directory.resolve("delivered.txt");
+        Path plugins = Files.createDirectories(directory.resolve("plugins"));
+        Result unpacked = Result.of(TIMEOUT, List.of("tar", "-xzf", Path.of("target/plugins/debezium-connector-postgres-plugin.tar.gz").toAbsolutePath().toString(), "-C",
                 plugins.toString()), Map.of());
         assertThat(unpacked.exitCode()).as(unpacked.output()).isZero();
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres")); Connection database = DriverManager.getConnection(postgres.url(), "postgres", "")) {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres")); Connection database = DriverManager.getConnection(postgres.url(), "postgres", "")) {
             try (Statement statement = database.createStatement()) {
                 statement.execute("CREATE TABLE entries (id int PRIMARY KEY, amount int)");
             }
             try (Load load = new Load(source, database); TopicTail captured = new TopicTail(kafka.bootstrap(), "shop.public.entries")) {
-                ConnectWorker worker = ConnectWorker.start(folder, kafka.bootstrap(), Path.of("target/plugins/connect-file.jar"), true,
+                ConnectWorker worker = ConnectWorker.start(directory, kafka.bootstrap(), Path.of("target/plugins/connect-file.jar"), true,
                         "plugin.discovery=service_load\noffset.flush.interval.ms=1000");
                 try (worker) {
                     putAll(worker, source, delivered, postgres.port());
                     // Existing rows are read in a snapshot, which Debezium restarts if it is interrupted.
-                    await("the CDC connector is streaming", () -> follows(database));
+                    await("the CDC connector is streaming", () -> isStreaming(database));
                     load.start();
                     awaitGrowth(delivered, captured);
                 }
                 for (int change = Integer.getInteger("millrace.changes", 1); change > 0; change--) {
-                    try (Millrace millrace = Millrace.start(folder.resolve("data"), "--connect-distributed", worker.properties().toString())) {
+                    try (Millrace millrace = Millrace.start(directory.resolve("data"), "--connect-distributed", worker.properties().toString())) {
                         assertThat(millrace.output()).contains("no meaning here: plugin.discovery");
                         awaitGrowth(delivered, captured);
                     }
@@ -179,7 +179,7 @@ class OnYourKafkaIT {
         assertThat(lines(delivered)).containsAll(lines(source));
     }
 
-    private static boolean follows(Connection database) {
+    private static boolean isStreaming(Connection database) {
         try (Statement statement = database.createStatement(); ResultSet slots = statement.executeQuery("SELECT 1 FROM pg_replication_slots WHERE active AND confirmed_flush_lsn IS NOT NULL")) {
             return slots.next();
         } catch (SQLException e) {
@@ -204,28 +204,28 @@ class OnYourKafkaIT {
         }
     }
 
-    private static String answer(Millrace millrace) {
+    private static String connectorsOrError(Millrace millrace) {
         try {
             return millrace.get("/connectors").toString();
-        } catch (IOException told) {
-            return String.valueOf(told.getMessage());
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
     }
 
     @Test
-    void aTopicOfOthersIsNamedAndNothingIsWrittenToIt() throws Exception {
+    void anUnrelatedTopicIsReportedAndNotWrittenTo() throws Exception {
         TopicPartition customers = new TopicPartition("customers", 0);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrap()));
                 KafkaProducer<String, String> producer = new KafkaProducer<>(Map.of("bootstrap.servers", kafka.bootstrap()), new StringSerializer(), new StringSerializer())) {
             admin.createTopics(List.of(new NewTopic("customers", 1, (short) 1))).all().get();
             producer.send(new ProducerRecord<>("customers", "ada", "London")).get();
-            try (Millrace millrace = Millrace.fork(folder.resolve("data"), "start", "--kafka", kafka.bootstrap(), "--set", "config.storage.topic=customers")) {
-                millrace.await("the cleanup policy to be reported", LIMIT, () -> answer(millrace).contains("customers (config.storage.topic) has cleanup.policy=delete"));
+            try (Millrace millrace = Millrace.fork(directory.resolve("data"), "start", "--kafka", kafka.bootstrap(), "--set", "config.storage.topic=customers")) {
+                millrace.await("the cleanup policy to be reported", TIMEOUT, () -> connectorsOrError(millrace).contains("customers (config.storage.topic) has cleanup.policy=delete"));
                 ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "customers");
                 admin.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET)))).all().get();
-                millrace.await("the unexpected content to be reported", LIMIT, () -> answer(millrace).contains("holds something else, such as key ada at offset 0"));
+                millrace.await("the unexpected content to be reported", TIMEOUT, () -> connectorsOrError(millrace).contains("holds something else, such as key ada at offset 0"));
             }
             assertThat(admin.listOffsets(Map.of(customers, OffsetSpec.latest())).partitionResult(customers).get().offset()).isEqualTo(1);
         }
@@ -233,32 +233,32 @@ class OnYourKafkaIT {
 
     /** Of three nodes, the leader is suspended, resumed and stopped. Then another node is killed. */
     @Test
-    void onlyTheTasksOfANodeThatGoesOrComesMoveAndNoneRunsTwice() throws Exception {
-        DiaryConnectors connectors = new DiaryConnectors(folder);
+    void onlyTasksOfALeavingOrJoiningNodeMoveAndNoneRunsTwice() throws Exception {
+        DiaryConnectors connectors = new DiaryConnectors(directory);
         String[] options = {"start", "--kafka", kafka.bootstrap(), "--set", "group.id=pauses", "--set", "session.timeout.ms=6000", "--plugins",
-                Files.createDirectories(folder.resolve("plugins")).toString()};
-        Files.move(connectors.jar("diary"), folder.resolve("plugins/diary.jar"));
-        try (Millrace first = Millrace.fork(folder.resolve("first"), options)) {
+                Files.createDirectories(directory.resolve("plugins")).toString()};
+        Files.move(connectors.jar("diary"), directory.resolve("plugins/diary.jar"));
+        try (Millrace first = Millrace.fork(directory.resolve("first"), options)) {
             first.awaitReady();
-            try (Millrace second = Millrace.fork(folder.resolve("second"), options); Millrace third = Millrace.fork(folder.resolve("third"), options)) {
+            try (Millrace second = Millrace.fork(directory.resolve("second"), options); Millrace third = Millrace.fork(directory.resolve("third"), options)) {
                 connectors.source(first, "reads", "\"tasks.max\": \"" + TASKS + "\", \"pause.ms\": \"20\",");
-                Places all = Places.await(connectors, second, first, second, third);
+                Assignment all = Assignment.await(connectors, second, first, second, third);
                 String before = lastStatus();
                 first.signal("STOP");
-                Places others = Places.await(connectors, second, second, third);
+                Assignment others = Assignment.await(connectors, second, second, third);
                 others.assertMoved(all, first);
-                second.await("the connector to run on another node", LIMIT, () -> !lastStatus().equals(before) && lastStatus().contains("RUNNING"));
+                second.await("the connector to run on another node", TIMEOUT, () -> !lastStatus().equals(before) && lastStatus().contains("RUNNING"));
                 String after = lastStatus();
                 first.signal("CONT");
-                Places again = Places.await(connectors, second, first, second, third);
+                Assignment again = Assignment.await(connectors, second, first, second, third);
                 again.assertMoved(others, second, third);
                 // After it has stopped, the old leader cannot write any more connector statuses.
-                first.terminate(LIMIT);
+                first.terminate(TIMEOUT);
                 assertThat(lastStatus()).isEqualTo(after);
-                Places without = Places.await(connectors, second, second, third);
+                Assignment without = Assignment.await(connectors, second, second, third);
                 without.assertMoved(again, first);
                 third.kill();
-                Places.await(connectors, second, second).assertMoved(without, third);
+                Assignment.await(connectors, second, second).assertMoved(without, third);
             }
         }
         Map<String, List<String>> counted = TopicTail.committed(kafka.bootstrap(), "reads").stream().collect(Collectors.groupingBy(line -> line.substring(0, line.indexOf(':'))));
@@ -271,23 +271,23 @@ class OnYourKafkaIT {
      *
      * @param starts how often each task has been started
      */
-    private record Places(List<String> workers, List<Long> starts) {
+    private record Assignment(List<String> workers, List<Long> starts) {
 
         /** @param nodes the nodes that must together run all tasks */
-        static Places await(DiaryConnectors connectors, Millrace asked, Millrace... nodes) {
+        static Assignment await(DiaryConnectors connectors, Millrace observer, Millrace... nodes) {
             List<String> workers = new ArrayList<>();
-            asked.await("all tasks run on " + nodes.length + " nodes", LIMIT, () -> {
+            observer.await("all tasks run on " + nodes.length + " nodes", TIMEOUT, () -> {
                 workers.clear();
                 try {
-                    asked.get("/connectors/reads/status").path("tasks").forEach(task -> workers.add(task.path("state").asText() + " " + task.path("worker_id").asText()));
-                } catch (IOException notYet) {
+                    observer.get("/connectors/reads/status").path("tasks").forEach(task -> workers.add(task.path("state").asText() + " " + task.path("worker_id").asText()));
+                } catch (IOException e) {
                     return false;
                 } catch (InterruptedException e) {
                     throw new AssertionError(e);
                 }
-                return workers.size() == TASKS && Set.copyOf(workers).equals(Stream.of(nodes).map(Places::running).collect(Collectors.toSet()));
+                return workers.size() == TASKS && Set.copyOf(workers).equals(Stream.of(nodes).map(Assignment::running).collect(Collectors.toSet()));
             });
-            return new Places(List.copyOf(workers), IntStream.range(0, TASKS).mapToObj(task -> connectors.starts("reads", "task " + task)).toList());
+            return new Assignment(List.copyOf(workers), IntStream.range(0, TASKS).mapToObj(task -> connectors.starts("reads", "task " + task)).toList());
         }
 
         private static String running(Millrace node) {
@@ -295,8 +295,8 @@ class OnYourKafkaIT {
         }
 
         /** @param from the only nodes whose tasks may have moved; a moved task must have started exactly once more */
-        void assertMoved(Places before, Millrace... from) {
-            Set<String> left = Stream.of(from).map(Places::running).collect(Collectors.toSet());
+        void assertMoved(Assignment before, Millrace... from) {
+            Set<String> left = Stream.of(from).map(Assignment::running).collect(Collectors.toSet());
             for (int task = 0; task < TASKS; task++) {
                 boolean moved = !workers.get(task).equals(before.workers.get(task));
                 assertThat(!moved || left.contains(before.workers.get(task))).as("task %d moves from %s to %s", task, before.workers.get(task), workers.get(task)).isTrue();
@@ -308,12 +308,12 @@ class OnYourKafkaIT {
     /** Returns the last status record of the connector "reads", or an empty string if there is none. */
     private static String lastStatus() {
         try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", kafka.bootstrap()), new StringDeserializer(), new StringDeserializer())) {
-            List<TopicPartition> partitions = consumer.partitionsFor("pauses-status").stream().map(one -> new TopicPartition(one.topic(), one.partition())).toList();
+            List<TopicPartition> partitions = consumer.partitionsFor("pauses-status").stream().map(info -> new TopicPartition(info.topic(), info.partition())).toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+            Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
             String last = "";
-            while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
+            while (endOffsets.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
                 for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
                     last = "status-connector-reads".equals(record.key()) ? record.value() : last;
                 }

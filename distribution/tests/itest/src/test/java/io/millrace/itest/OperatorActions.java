@@ -29,7 +29,7 @@ import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 /** Operator actions on a three-node cluster and on the directories of its stopped nodes. */
 final class OperatorActions implements AutoCloseable {
 
-    private static final Duration LIMIT = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int REPLICAS = 3;
 
     private final Admin admin;
@@ -82,31 +82,31 @@ final class OperatorActions implements AutoCloseable {
     }
 
     /** @param alreadyDone the error which means that the request has already taken effect */
-    private static boolean succeeds(Callable<?> request, Class<? extends Exception> done) throws Exception {
+    private static boolean succeeds(Callable<?> request, Class<? extends Exception> alreadyDone) throws Exception {
         try {
             request.call();
         } catch (ExecutionException e) {
-            if (!done.isInstance(e.getCause())) {
+            if (!alreadyDone.isInstance(e.getCause())) {
                 throw e;
             }
         }
         return true;
     }
 
-    private static void retry(String what, Callable<Boolean> attempt) {
-        long end = System.nanoTime() + LIMIT.toNanos();
-        Exception last = null;
-        while (System.nanoTime() < end) {
+    private static void retry(String description, Callable<Boolean> attempt) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        Exception lastError = null;
+        while (System.nanoTime() < deadline) {
             try {
                 if (attempt.call()) {
                     return;
                 }
             } catch (Exception e) {
-                last = e;
+                lastError = e;
             }
             Pause.aMoment();
         }
-        throw new AssertionError("waited " + LIMIT + " for " + what, last);
+        throw new AssertionError("waited " + TIMEOUT + " for " + description, lastError);
     }
 
     /** Deletes a segment, truncates it, or flips one of its bits. Returns a description of the damage. */

@@ -24,10 +24,10 @@ import java.util.regex.Pattern;
  */
 final class PageReader implements AutoCloseable {
 
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern STARTED = Pattern.compile("as process (\\d+);");
     /** A failing command ends its block but not the page, so that one run reports all broken examples. */
-    private static final String PREPARED = """
+    private static final String PREAMBLE = """
             set -E -o pipefail
             trap '[ -z "$FUNCNAME" ] || return 1' ERR
             curl() { command curl --fail-with-body -sS "$@"; }
@@ -36,8 +36,8 @@ final class PageReader implements AutoCloseable {
 
     private final Path home;
     private final Map<String, String> environment = new HashMap<>();
-    private final Map<String, String> places = new HashMap<>();
-    private final List<String> faults = new ArrayList<>();
+    private final Map<String, String> replacements = new HashMap<>();
+    private final List<String> failures = new ArrayList<>();
     private int pages;
 
     /** @param home the directory for this reader's settings and for the list of the nodes that it started */
@@ -46,9 +46,9 @@ final class PageReader implements AutoCloseable {
         Path commands = Files.createDirectories(home.resolve("commands"));
         String kafka = Integer.toString(Millrace.freePort());
         String http = Integer.toString(Millrace.freePort());
-        places.put("localhost:9092", "localhost:" + kafka);
-        places.put("127.0.0.1:9092", "127.0.0.1:" + kafka);
-        places.put("localhost:8083", "localhost:" + http);
+        replacements.put("localhost:9092", "localhost:" + kafka);
+        replacements.put("127.0.0.1:9092", "127.0.0.1:" + kafka);
+        replacements.put("localhost:8083", "localhost:" + http);
         Path java = Path.of(System.getProperty("java.home"), "bin");
         environment.putAll(Map.of("PATH", commands + ":" + java + ":" + System.getenv("PATH"), "XDG_STATE_HOME", home.resolve("state").toString(), "MILLRACE_URL", "", "MILLRACE_DATA", "",
                 "KAFKA_PORT", kafka, "HTTP_PORT", http, "MILLRACE_HOME", Millrace.home().toString(), "READER", home.toString(),
@@ -67,8 +67,8 @@ final class PageReader implements AutoCloseable {
     }
 
     /** Replaces text on the page, such as the address of an example server, with its value in this test. */
-    PageReader where(String onThePage, String here) {
-        places.put(onThePage, here);
+    PageReader where(String original, String replacement) {
+        replacements.put(original, replacement);
         return this;
     }
 
@@ -80,16 +80,16 @@ final class PageReader implements AutoCloseable {
 
     /** Returns the bootstrap address of the node that the examples started. */
     String bootstrap() {
-        return places.get("localhost:9092");
+        return replacements.get("localhost:9092");
     }
 
-    private String here(String text) {
+    private String substitute(String text) {
         // Longest first, because one text may be a prefix of another.
-        String moved = text;
-        for (String place : places.keySet().stream().sorted(Comparator.comparingInt(String::length).reversed()).toList()) {
-            moved = moved.replace(place, places.get(place));
+        String result = text;
+        for (String original : replacements.keySet().stream().sorted(Comparator.comparingInt(String::length).reversed()).toList()) {
+            result = result.replace(original, replacements.get(original));
         }
-        return moved;
+        return result;
     }
 
     /**
@@ -99,65 +99,65 @@ final class PageReader implements AutoCloseable {
      * @param overrides maps the start of a block to a script that runs instead of the block, or before it if the script
      *     ends with a plus; a script that is only a comment skips the block
      */
-    void read(String page, Path folder, Map<String, String> otherwise) throws IOException, InterruptedException {
+    void read(String page, Path directory, Map<String, String> overrides) throws IOException, InterruptedException {
         Path notes = Files.createDirectories(home.resolve("notes-" + pages++));
-        Files.createDirectories(folder);
-        if (Files.notExists(folder.resolve("millrace"))) {
-            Files.createSymbolicLink(folder.resolve("millrace"), home.resolve("commands/millrace"));
+        Files.createDirectories(directory);
+        if (Files.notExists(directory.resolve("millrace"))) {
+            Files.createSymbolicLink(directory.resolve("millrace"), home.resolve("commands/millrace"));
         }
-        StringBuilder script = new StringBuilder(PREPARED);
-        List<Typed> typed = new ArrayList<>();
-        Set<String> met = new HashSet<>();
+        StringBuilder script = new StringBuilder(PREAMBLE);
+        List<ExampleRun> runs = new ArrayList<>();
+        Set<String> matched = new HashSet<>();
         for (PageBlock block : PageBlock.of(Files.readString(Path.of("..", "..", "..").resolve(page)))) {
-            String text = here(block.text());
-            String begin = otherwise.keySet().stream().filter(block.text()::startsWith).max(Comparator.comparingInt(String::length)).orElse(null);
-            String instead = begin == null ? null : otherwise.get(begin);
-            met.add(begin);
+            String text = substitute(block.text());
+            String prefix = overrides.keySet().stream().filter(block.text()::startsWith).max(Comparator.comparingInt(String::length)).orElse(null);
+            String override = prefix == null ? null : overrides.get(prefix);
+            matched.add(prefix);
             if (!block.file().isEmpty()) {
-                Files.writeString(folder.resolve(block.file()), text);
+                Files.writeString(directory.resolve(block.file()), text);
             }
-            if (instead != null) {
+            if (override != null) {
                 Path file = Files.writeString(notes.resolve("block-" + block.line()), text);
-                add(typed, script, notes, page, block, new PageExample("BLOCK='" + file + "'\n" + here(instead.replaceFirst("\\+$", "")), null));
+                add(runs, script, notes, page, block, new PageExample("BLOCK='" + file + "'\n" + substitute(override.replaceFirst("\\+$", "")), null));
             }
-            if (instead == null || instead.endsWith("+")) {
+            if (override == null || override.endsWith("+")) {
                 assertThat(block.isCommands() || !block.file().isEmpty()).as("%s:%d: a %s block needs a file name before it, or an override", page, block.line(),
                         block.language()).isTrue();
                 if (block.isCommands()) {
                     for (PageExample example : PageExample.of(new PageBlock(block.line(), "", text, ""))) {
-                        add(typed, script, notes, page, block, example);
+                        add(runs, script, notes, page, block, example);
                     }
                 }
             }
         }
-        assertThat(met).as("blocks of %s", page).containsAll(otherwise.keySet());
+        assertThat(matched).as("blocks of %s", page).containsAll(overrides.keySet());
         Path file = Files.writeString(notes.resolve("script"), script);
-        ProcessBuilder shell = new ProcessBuilder("bash", file.toString()).directory(folder.toFile()).redirectErrorStream(true)
+        ProcessBuilder shell = new ProcessBuilder("bash", file.toString()).directory(directory.toFile()).redirectErrorStream(true)
                 .redirectOutput(notes.resolve("shell").toFile());
         shell.environment().putAll(environment);
         Process process = shell.start();
         process.getOutputStream().close();
-        boolean ended = process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        boolean finished = process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         process.destroyForcibly();
-        for (Typed one : typed) {
-            one.fault(ended).ifPresent(faults::add);
+        for (ExampleRun run : runs) {
+            run.failure(finished).ifPresent(failures::add);
         }
     }
 
     /** Reports all failures at once, so that they can be fixed in one pass. */
-    void assertThatAllWasAsShown() {
-        assertThat(faults).as("examples that do not behave as their pages say").isEmpty();
+    void assertAllExamplesPassed() {
+        assertThat(failures).as("examples that do not behave as their pages say").isEmpty();
     }
 
-    private static void add(List<Typed> typed, StringBuilder script, Path notes, String page, PageBlock block, PageExample example) {
-        Typed one = new Typed(page + ":" + block.line(), example, notes.resolve(Integer.toString(typed.size())));
-        typed.add(one);
-        script.append("example() {\n").append(example.command()).append("\n}\nexample > ").append(one.output()).append(" 2> ").append(one.errors())
-                .append(" < /dev/null\necho $? > ").append(one.code()).append("\nLAST=").append(one.output()).append('\n');
+    private static void add(List<ExampleRun> runs, StringBuilder script, Path notes, String page, PageBlock block, PageExample example) {
+        ExampleRun run = new ExampleRun(page + ":" + block.line(), example, notes.resolve(Integer.toString(runs.size())));
+        runs.add(run);
+        script.append("example() {\n").append(example.command()).append("\n}\nexample > ").append(run.output()).append(" 2> ").append(run.errors())
+                .append(" < /dev/null\necho $? > ").append(run.code()).append("\nLAST=").append(run.output()).append('\n');
     }
 
     /** One example and the files that hold its result. */
-    private record Typed(String place, PageExample example, Path notes) {
+    private record ExampleRun(String location, PageExample example, Path notes) {
 
         Path output() {
             return notes.resolveSibling(notes.getFileName() + ".out");
@@ -171,14 +171,14 @@ final class PageReader implements AutoCloseable {
             return notes.resolveSibling(notes.getFileName() + ".code");
         }
 
-        Optional<String> fault(boolean ended) throws IOException {
+        Optional<String> failure(boolean finished) throws IOException {
             String printed = Files.exists(output()) ? Files.readString(output()) : "";
             String errors = Files.exists(errors()) ? Files.readString(errors()) : "";
             String code = Files.exists(code()) ? Files.readString(code()).strip() : "";
             // The output on the page may be an error message.
             boolean isAsShown = example.printed() == null ? code.equals("0") : !code.isEmpty() && example.prints(code.equals("0") ? printed : errors);
-            return isAsShown ? Optional.empty() : Optional.of("%n%s: %s%n%s%n%s%n%s".formatted(place, example.command(),
-                    code.isEmpty() ? ended ? "was not reached" : "did not finish" : "exits with code " + code + " and prints", printed, errors));
+            return isAsShown ? Optional.empty() : Optional.of("%n%s: %s%n%s%n%s%n%s".formatted(location, example.command(),
+                    code.isEmpty() ? finished ? "was not reached" : "did not finish" : "exits with code " + code + " and prints", printed, errors));
         }
     }
 

@@ -61,7 +61,7 @@ class PagesIT {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static Path[] jars(String plugin, String without) throws IOException {
         try (Stream<Path> jars = Files.list(PLUGINS.resolve(plugin))) {
@@ -71,7 +71,7 @@ class PagesIT {
 
     /** Publishes the artifacts that the pages install by Maven coordinates. */
     private UserRepository repository() throws IOException {
-        UserRepository repository = UserRepository.start(folder);
+        UserRepository repository = UserRepository.start(directory);
         repository.publish("org.apache.kafka", "connect-file", "4.3.1", PLUGINS.resolve("connect-file.jar"));
         repository.publish("org.apache.kafka", "connect-mirror", "4.3.1", PLUGINS.resolve("connect-mirror/connect-mirror.jar"), jars("connect-mirror", "connect-mirror.jar"));
         repository.publish("io.apicurio", "apicurio-registry-utils-converter", "2.6.13.Final", PLUGINS.resolve("apicurio-converter/apicurio-registry-utils-converter.jar"),
@@ -88,7 +88,7 @@ class PagesIT {
     }
 
     /** Changes a row as soon as a replication slot is active. */
-    private static void changeWhatIsCaptured(EmbeddedPostgres server) {
+    private static void changeRowOnceCaptured(EmbeddedPostgres server) {
         try (Connection connection = DriverManager.getConnection(server.url(), "postgres", ""); Statement statement = connection.createStatement()) {
             boolean seen = false;
             while (!seen) {
@@ -98,7 +98,7 @@ class PagesIT {
                 }
             }
             run(server, "shop", "INSERT INTO orders VALUES (1, 9.50, 'new order')", "UPDATE orders SET status = 'paid'");
-        } catch (SQLException ended) {
+        } catch (SQLException e) {
             // The page's example then fails, because no change arrives.
         }
     }
@@ -107,35 +107,35 @@ class PagesIT {
     void theFirstStepsAndAClusterDoWhatTheirPagesSay() throws Exception {
         assertThat(PageExample.of(Files.readString(PROJECT.resolve("README.md"))).stream().flatMap(example -> example.command().lines()))
                 .as("commands that need no other software").allMatch(line -> line.startsWith("./millrace ") || line.startsWith("./mvnw ") || line.startsWith("    "));
-        try (PageReader reader = new PageReader(folder.resolve("reader")); UserRepository repository = repository();
-                EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"))) {
+        try (PageReader reader = new PageReader(directory.resolve("reader")); UserRepository repository = repository();
+                EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"))) {
             run(postgres, "postgres", "CREATE ROLE \"user\" SUPERUSER LOGIN", "CREATE DATABASE shop");
             run(postgres, "shop", "CREATE TABLE orders (id int PRIMARY KEY, amount numeric(9, 2), status text)", "ALTER TABLE orders REPLICA IDENTITY FULL",
                     "CREATE TABLE customers (id int PRIMARY KEY)");
-            Thread.ofVirtual().start(() -> changeWhatIsCaptured(postgres));
+            Thread.ofVirtual().start(() -> changeRowOnceCaptured(postgres));
             reader.with(repository.environment()).with(Map.of("LINES_TO_SEE", "2")).where("localhost:5432", "localhost:" + postgres.port());
-            reader.read("README.md", folder.resolve("shop"), Map.of(
+            reader.read("README.md", directory.resolve("shop"), Map.of(
                     "./millrace demo ", "# DemoIT",
                     "./millrace consume order-stats", "# DemoIT, while the demo runs"));
-            reader.read("docs/cluster.md", folder.resolve("shop"), Map.of(
+            reader.read("docs/cluster.md", directory.resolve("shop"), Map.of(
                     "./millrace start", "# README.md has started the same nodes",
                     "kafka-topics ", "millrace topic create orders\n+"));
-            reader.read("docs/installation.md", folder.resolve("installation"), Map.of(
+            reader.read("docs/installation.md", directory.resolve("installation"), Map.of(
                     "sudo ", "# DebianPackageIT",
                     "docker build", CONTAINERS + "+"));
-            reader.assertThatAllWasAsShown();
+            reader.assertAllExamplesPassed();
         }
     }
 
     @Test
     void databasesAreReadAndWrittenAsTheirPagesSay() throws Exception {
         assumeTrue(Stream.of(System.getenv("PATH").split(":")).anyMatch(programs -> Files.isExecutable(Path.of(programs, "psql"))), "psql is not installed");
-        try (PageReader reader = new PageReader(folder.resolve("reader")); EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres"))) {
+        try (PageReader reader = new PageReader(directory.resolve("reader")); EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres"))) {
             run(postgres, "postgres", "CREATE ROLE \"user\" SUPERUSER LOGIN", "CREATE DATABASE copy");
             reader.with(Map.of("PGPORT", Integer.toString(postgres.port()), "PGHOST", "localhost", "PGUSER", "postgres")).where("localhost:5432", "localhost:" + postgres.port())
                     .where("0123456789ab", "...").where("4711", "...").where("0 bytes of the", "... of the").where("56 KiB of it for the slot", "...");
-            reader.read("docs/jdbc.md", folder.resolve("shop"), Map.of("tar xzf", "tar() { true; } # The folder has what is in the archive.\n+"));
-            reader.read("docs/capture.md", folder.resolve("shop"), Map.of(
+            reader.read("docs/jdbc.md", directory.resolve("shop"), Map.of("tar xzf", "tar() { true; } # The folder has what is in the archive.\n+"));
+            reader.read("docs/capture.md", directory.resolve("shop"), Map.of(
                     "curl -X PUT", """
                             millrace connector delete shop
                             psql shop -c 'CREATE TABLE customers (id int PRIMARY KEY)' -c 'CREATE TABLE outbox (id uuid PRIMARY KEY)'
@@ -150,16 +150,16 @@ class PagesIT {
                             sed 's/millrace_shop_[.]*/old/' $BLOCK | psql shop -v ON_ERROR_STOP=1""",
                     "millrace plugin install mvn:io.debezium", "# needs a MariaDB; MySqlIT",
                     "GRANT SELECT", "# likewise"));
-            reader.assertThatAllWasAsShown();
+            reader.assertAllExamplesPassed();
         }
     }
 
     @Test
     void pluginsJobsAndAdministrationDoWhatTheirPagesSay() throws Exception {
-        try (PageReader reader = new PageReader(folder.resolve("reader")); UserRepository repository = repository()) {
-            reader.with(repository.environment()).where("/path/to/millrace", Millrace.home().toString()).where("/disks/", folder.resolve("disks") + "/")
+        try (PageReader reader = new PageReader(directory.resolve("reader")); UserRepository repository = repository()) {
+            reader.with(repository.environment()).where("/path/to/millrace", Millrace.home().toString()).where("/disks/", directory.resolve("disks") + "/")
                     .where("127.0.0.1:19092", reader.bootstrap());
-            reader.read("docs/plugin-authors.md", folder.resolve("authors"), Map.of(
+            reader.read("docs/plugin-authors.md", directory.resolve("authors"), Map.of(
                     "export MILLRACE_HOME", """
                             mvn() { # takes minutes
                                 mkdir -p target/classes target/tide-gauge-1.0.0-SNAPSHOT
@@ -170,29 +170,29 @@ class PagesIT {
                             +""",
                     "millrace start --background", "mkdir etc && echo 'log.dirs=/disks/a,/disks/b' > etc/millrace.properties\n+",
                     "try (PluginTestKit", "# PluginAuthorIT"));
-            reader.read("docs/plugins.md", folder.resolve("plugins"), Map.of(
+            reader.read("docs/plugins.md", directory.resolve("plugins"), Map.of(
                     "millrace plugin install", "cp " + PLUGINS.resolve("debezium-connector-postgres-plugin.tar.gz").toAbsolutePath() + " .\n+"));
-            reader.read("docs/console.md", folder.resolve("console"), Map.of());
-            reader.read("docs/rest-proxy.md", folder.resolve("rest-proxy"), Map.of());
-            reader.read("docs/streams.md", folder.resolve("streams"), Map.of(
+            reader.read("docs/console.md", directory.resolve("console"), Map.of());
+            reader.read("docs/rest-proxy.md", directory.resolve("rest-proxy"), Map.of());
+            reader.read("docs/streams.md", directory.resolve("streams"), Map.of(
                     "{\"name\": \"wordcount\"", "cp $BLOCK job.json\nmillrace job delete wordcount\nmillrace job create job.json",
                     "millrace plugin update", "cp wordcount-1.0.0.jar wordcount-1.1.0.jar\n+"));
-            reader.read("docs/connectors.md", folder.resolve("connectors"), Map.of("./millrace plugin install", "millrace topic create orders\n+"));
-            reader.read("docs/metrics.md", folder.resolve("metrics"), Map.of("scrape_configs:", "# MetricsIT"));
-            reader.read("docs/configuration.md", folder.resolve("configuration"), Map.of());
-            reader.read("docs/storage.md", folder.resolve("storage"), Map.of("log.dirs=", "# the node was started with it"));
+            reader.read("docs/connectors.md", directory.resolve("connectors"), Map.of("./millrace plugin install", "millrace topic create orders\n+"));
+            reader.read("docs/metrics.md", directory.resolve("metrics"), Map.of("scrape_configs:", "# MetricsIT"));
+            reader.read("docs/configuration.md", directory.resolve("configuration"), Map.of());
+            reader.read("docs/storage.md", directory.resolve("storage"), Map.of("log.dirs=", "# the node was started with it"));
             pay(reader.bootstrap());
-            reader.read("docs/transactions.md", folder.resolve("transactions"), Map.of());
-            reader.read("docs/limits-and-quotas.md", folder.resolve("limits"), Map.of());
-            workOnTheKafkaThatIsThere(reader.bootstrap());
-            reader.assertThatAllWasAsShown();
+            reader.read("docs/transactions.md", directory.resolve("transactions"), Map.of());
+            reader.read("docs/limits-and-quotas.md", directory.resolve("limits"), Map.of());
+            runOnExistingKafka(reader.bootstrap());
+            reader.assertAllExamplesPassed();
         }
     }
 
-    private void workOnTheKafkaThatIsThere(String kafka) throws Exception {
-        try (PageReader reader = new PageReader(folder.resolve("other-reader"))) {
+    private void runOnExistingKafka(String kafka) throws Exception {
+        try (PageReader reader = new PageReader(directory.resolve("other-reader"))) {
             reader.where("kafka1:9092,kafka2:9092", kafka).where("kafka1:9092", kafka);
-            reader.read("docs/on-your-kafka.md", folder.resolve("on-your-kafka"), Map.of(
+            reader.read("docs/on-your-kafka.md", directory.resolve("on-your-kafka"), Map.of(
                     "./millrace start --background --connect-distributed", """
                             ./millrace stop
                             printf '%%s\\n' bootstrap.servers=%s group.id=connect config.storage.topic=c offset.storage.topic=o status.storage.topic=s \\
@@ -200,16 +200,16 @@ class PagesIT {
                                 config.storage.replication.factor=1 offset.storage.replication.factor=1 status.storage.replication.factor=1 > connect-distributed.properties
                             +""".formatted(kafka),
                     "./millrace start --background --kafka kafka1:9092 --set group.id", "# OnYourKafkaIT has three such nodes"));
-            reader.assertThatAllWasAsShown();
+            reader.assertAllExamplesPassed();
         }
     }
 
     @Test
-    void aNodeWhoseClientsLogInDoesWhatItsPageSays() throws Exception {
-        try (PageReader reader = new PageReader(folder.resolve("reader"))) {
+    void aSecuredNodeDoesWhatItsPageSays() throws Exception {
+        try (PageReader reader = new PageReader(directory.resolve("reader"))) {
             reader.where("PASSWORD", "$SECRET").where("kafka-acls.sh ...", "kafka-acls --bootstrap-server " + reader.bootstrap() + " --command-config etc/tls/admin.properties")
                     .where("https://kafka.example.org:8083", "https://localhost:$HTTP_PORT");
-            reader.read("docs/security.md", folder.resolve("shop"), Map.ofEntries(
+            reader.read("docs/security.md", directory.resolve("shop"), Map.ofEntries(
                     Map.entry("millrace start --secure --background\n", "mkdir etc && echo delegation.token.secret.key=A-LONG-RANDOM-TEXT > etc/millrace.properties\n+"),
                     Map.entry("security.protocol=SASL_SSL", """
                             SECRET=$(sed -n 's/.* password \\([^ ]*\\).*/\\1/p' $LAST)
@@ -233,7 +233,7 @@ class PagesIT {
                     Map.entry("2026-", """
                             millrace produce salaries much --client-config shop.properties || true
                             grep "$(cut -d ' ' -f 2- $BLOCK)" data/logs/audit.log""")));
-            reader.assertThatAllWasAsShown();
+            reader.assertAllExamplesPassed();
         }
     }
 

@@ -32,16 +32,16 @@ final class Payments implements AutoCloseable {
     private final String url;
     private final List<Thread> writers = new ArrayList<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-    private final List<String> numbers = new CopyOnWriteArrayList<>(List.of("amount"));
-    private volatile boolean enough;
+    private final List<String> numericColumns = new CopyOnWriteArrayList<>(List.of("amount"));
+    private volatile boolean stopped;
 
     private Payments(String url) {
         this.url = url;
     }
 
-    static Payments begin(String url, long seed) throws SQLException {
+    static Payments start(String url, long seed) throws SQLException {
         Payments payments = new Payments(url);
-        payments.define("CREATE TABLE payments (id int PRIMARY KEY, amount decimal(12, 2) NOT NULL, due date, note text, raw blob)");
+        payments.executeDdl("CREATE TABLE payments (id int PRIMARY KEY, amount decimal(12, 2) NOT NULL, due date, note text, raw blob)");
         for (int i = 0; i < WRITERS; i++) {
             Random random = new Random(seed * 31 + i);
             payments.writers.add(Thread.ofPlatform().name("payments " + i).start(() -> payments.write(random)));
@@ -50,21 +50,21 @@ final class Payments implements AutoCloseable {
     }
 
     void addColumn() throws SQLException {
-        String name = "fee" + numbers.size();
-        define("ALTER TABLE payments ADD COLUMN " + name + " bigint AFTER id");
-        numbers.add(name);
+        String name = "fee" + numericColumns.size();
+        executeDdl("ALTER TABLE payments ADD COLUMN " + name + " bigint AFTER id");
+        numericColumns.add(name);
     }
 
-    private void define(String sql) throws SQLException {
+    private void executeDdl(String sql) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
     private void write(Random random) {
-        while (!enough) {
+        while (!stopped) {
             try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement()) {
-                while (!enough) {
+                while (!stopped) {
                     statement.execute("BEGIN");
                     for (int i = random.nextInt(5); i >= 0; i--) {
                         statement.execute(change(random));
@@ -87,7 +87,7 @@ final class Payments implements AutoCloseable {
         return switch (random.nextInt(7)) {
             case 0 -> "DELETE FROM payments" + some + 1;
             case 1 -> "UPDATE payments SET id = " + random.nextInt(KEYS) + some + 1;
-            case 2 -> "UPDATE payments SET " + LedgerValues.any(random, numbers) + " = " + random.nextInt() + some + 3;
+            case 2 -> "UPDATE payments SET " + LedgerValues.pick(random, numericColumns) + " = " + random.nextInt() + some + 3;
             case 3 -> "UPDATE payments SET due = NULL, raw = x'" + digits(random) + "'" + some + 1;
             default -> "INSERT INTO payments (id, amount, due, note, raw) VALUES (%d, %d / 100, '2026-01-01' + INTERVAL %d DAY, 'ü€😀''%s', x'%s')"
                     .formatted(random.nextInt(KEYS), random.nextInt(), random.nextInt(999), digits(random), digits(random));
@@ -131,7 +131,7 @@ final class Payments implements AutoCloseable {
     }
 
     /** Stops the writers and returns the unexpected errors. */
-    List<String> end() throws InterruptedException {
+    List<String> stop() throws InterruptedException {
         close();
         for (Thread writer : writers) {
             writer.join();
@@ -141,6 +141,6 @@ final class Payments implements AutoCloseable {
 
     @Override
     public void close() {
-        enough = true;
+        stopped = true;
     }
 }

@@ -28,31 +28,31 @@ class RestProxyIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CONSUMER = "/consumers/readers/instances/";
     private static final int BODY_LIMIT = 50_000;
 
     private static Millrace millrace;
     private static String topics;
 
-    private record Answer(int status, String body) {
+    private record Response(int status, String body) {
 
         JsonNode json() throws IOException {
             return JSON.readTree(body);
         }
 
-        void assertError(int code, String named) throws IOException {
+        void assertError(int code, String messagePart) throws IOException {
             assertThat(json().path("error_code").asInt()).as(body).isEqualTo(code);
             assertThat(status).as(body).isEqualTo(code > 999 ? code / 100 : code);
-            assertThat(json().path("message").asText()).contains(named);
+            assertThat(json().path("message").asText()).contains(messagePart);
         }
     }
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        millrace = Millrace.start(folder.resolve("data"), "--set", "http.body.max.bytes=" + BODY_LIMIT, "--set",
+    static void start(@TempDir Path directory) throws Exception {
+        millrace = Millrace.start(directory.resolve("data"), "--set", "http.body.max.bytes=" + BODY_LIMIT, "--set",
                 "group.initial.rebalance.delay.ms=0");
-        millrace.await("the proxy", LIMIT, () -> millrace.answers("/v3/clusters"));
+        millrace.await("the proxy", TIMEOUT, () -> millrace.answers("/v3/clusters"));
         topics = "/v3/clusters/" + millrace.get("/v3/clusters").at("/data/0/cluster_id").asText() + "/topics";
     }
 
@@ -62,13 +62,13 @@ class RestProxyIT {
     }
 
     /** @param body JSON with single quotes in place of double quotes */
-    private static Answer ask(String method, String path, String body) throws IOException, InterruptedException {
+    private static Response send(String method, String path, String body) throws IOException, InterruptedException {
         String type = path.startsWith("/v3") ? "application/json" : "application/vnd.kafka.json.v2+json";
         HttpResponse<String> response = HTTP.send(HttpRequest.newBuilder(URI.create(millrace.url() + path))
-                .timeout(LIMIT).header("Content-Type", type)
+                .timeout(TIMEOUT).header("Content-Type", type)
                 .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"'))).build(),
                 HttpResponse.BodyHandlers.ofString());
-        return new Answer(response.statusCode(), response.body());
+        return new Response(response.statusCode(), response.body());
     }
 
     private static long endOffset(String topic) throws IOException, InterruptedException {
@@ -76,7 +76,7 @@ class RestProxyIT {
     }
 
     @Test
-    void aGroupOfHttpClientsGoesOnWhereTheLastOneLeft() throws Exception {
+    void aNewHttpConsumerResumesFromTheGroupsOffset() throws Exception {
         JsonNode sent = millrace.send("POST", topics + "/orders/records",
                 "{\"key\": {\"type\": \"STRING\", \"data\": \"k1\"}, \"value\": {\"type\": \"JSON\", \"data\": {\"id\": 9007199254740993}}}");
         assertThat(sent.path("error_code").asInt()).isEqualTo(200);
@@ -96,50 +96,50 @@ class RestProxyIT {
 
     @Test
     void aConsumerCommitsTheLastRecordThatItNamesAndSeeksByTime() throws Exception {
-        ask("POST", topics + "/ledger/records", "{'timestamp': '2026-01-01T00:00:00Z', 'value': {'data': 1}}"
+        send("POST", topics + "/ledger/records", "{'timestamp': '2026-01-01T00:00:00Z', 'value': {'data': 1}}"
                 + " {'timestamp': '2026-01-02T00:00:00Z', 'value': {'data': 2}} {'value': {'data': 3}}");
         String consumer = "/consumers/ledger/instances/a";
         String partition = "{'topic': 'ledger', 'partition': 0";
-        ask("POST", "/consumers/ledger", "{'name': 'a', 'format': 'json', 'auto.commit.enable': 'false'}");
-        ask("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
+        send("POST", "/consumers/ledger", "{'name': 'a', 'format': 'json', 'auto.commit.enable': 'false'}");
+        send("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
 
-        ask("POST", consumer + "/offsets", "{'offsets': [" + partition + ", 'offset': 1, 'metadata': 'file-7'}]}");
-        JsonNode committed = ask("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}").json();
+        send("POST", consumer + "/offsets", "{'offsets': [" + partition + ", 'offset': 1, 'metadata': 'file-7'}]}");
+        JsonNode committed = send("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}").json();
         assertThat(committed.at("/offsets/0/offset").asInt()).isEqualTo(2);
         assertThat(committed.at("/offsets/0/metadata").asText()).isEqualTo("file-7");
 
-        ask("POST", consumer + "/positions", "{'timestamps': [" + partition + ", 'timestamp': '2026-01-01T12:00:00Z'}]}");
+        send("POST", consumer + "/positions", "{'timestamps': [" + partition + ", 'timestamp': '2026-01-01T12:00:00Z'}]}");
         assertThat(read(consumer, "&max_bytes=1", 1).getFirst().path("offset").asInt()).isEqualTo(1);
         // A record that was fetched but not yet returned survives a new assignment.
-        ask("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
+        send("POST", consumer + "/assignments", "{'partitions': [" + partition + "}]}");
         assertThat(read(consumer, "", 1).getFirst().path("offset").asInt()).isEqualTo(2);
 
-        ask("POST", consumer + "/positions/beginning", "{'partitions': [" + partition + "}]}");
-        ask("POST", consumer + "/offsets", "");
-        assertThat(ask("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}").json()
+        send("POST", consumer + "/positions/beginning", "{'partitions': [" + partition + "}]}");
+        send("POST", consumer + "/offsets", "");
+        assertThat(send("GET", consumer + "/offsets", "{'partitions': [" + partition + "}]}").json()
                 .at("/offsets/0/offset").asInt(-1)).isZero();
     }
 
     @Test
-    void eachRecordOfARequestSucceedsOrFailsByItself() throws Exception {
-        ask("POST", topics, "{'topic_name': 'small', 'configs': [{'name': 'max.message.bytes', 'value': 1000}]}");
-        Answer v2 = ask("POST", "/topics/small",
+    void eachRecordOfARequestSucceedsOrFailsIndependently() throws Exception {
+        send("POST", topics, "{'topic_name': 'small', 'configs': [{'name': 'max.message.bytes', 'value': 1000}]}");
+        Response v2 = send("POST", "/topics/small",
                 "{'records': [{'value': '" + "x".repeat(20_000) + "'}, {'value': 1}, {'partition': 9}, {'value': 2}]}");
         assertThat(v2.status()).isEqualTo(200);
         assertThat(v2.json().findValuesAsText("error_code")).containsExactly("50002", "null", "40402", "null");
         assertThat(v2.json().at("/offsets/0/error").asText()).contains("20002 bytes", "max.message.bytes is 1000");
 
-        Answer v3 = ask("POST", topics + "/small/records",
+        Response v3 = send("POST", topics + "/small/records",
                 "{'value': {'data': 3}} {'headers': [{'key': 'a'}]} {'value': {'data': 4}} {'value': ");
         assertThat(v3.body().lines().map(RestProxyIT::code)).containsExactly(200, 400, 200, 400);
         assertThat(endOffset("small")).isEqualTo(4);
     }
 
     @Test
-    void aStreamIsAnsweredWhileItLastsAndOnlyItsRecordsHaveASizeLimit() throws Exception {
+    void aStreamGetsResponsesWhileOpenAndOnlyItsRecordsHaveASizeLimit() throws Exception {
         URI url = URI.create(millrace.url());
         try (Socket socket = new Socket(url.getHost(), url.getPort())) {
-            socket.setSoTimeout((int) LIMIT.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             OutputStream out = socket.getOutputStream();
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
             out.write(("POST " + topics + "/stream/records HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked"
@@ -155,26 +155,26 @@ class RestProxyIT {
     }
 
     @Test
-    void whatIsNotSupportedIsRefusedWithTheStatusThatClientsKnow() throws Exception {
-        assertThat(ask("POST", topics, "{'topic_name': 'dry', 'validate_only': true}").status()).isEqualTo(200);
-        ask("GET", topics + "/dry", "").assertError(40403, "");
-        ask("GET", "/topics/dry", "").assertError(40401, "");
-        ask("POST", topics + "?validate_only=true", "{'topic_name': 'dry'}").assertError(400, "validate_only");
-        ask("DELETE", topics + "/dry", "{'validate_only': true}").assertError(422, "validate_only");
-        ask("POST", topics, "{'topic_name': 'dry', 'replication_factor': 7}").assertError(40002, "replication factor");
-        ask("POST", topics, "{'topic_name': 'dry', 'configs': [{'name': 'x', 'value': ''}]}").assertError(40002, "x");
-        ask("POST", topics + "/dry/records", "{'value': {'name': 'x'}}").assertError(400, "name");
-        ask("POST", "/v3/clusters/other/topics/dry/records", "{'value': {'data': 1}}").assertError(404, "other");
-        ask("GET", topics.replace("topics", "consumer-groups/nobody"), "").assertError(404, "nobody");
+    void unsupportedRequestsAreRejectedWithTheStatusThatClientsExpect() throws Exception {
+        assertThat(send("POST", topics, "{'topic_name': 'dry', 'validate_only': true}").status()).isEqualTo(200);
+        send("GET", topics + "/dry", "").assertError(40403, "");
+        send("GET", "/topics/dry", "").assertError(40401, "");
+        send("POST", topics + "?validate_only=true", "{'topic_name': 'dry'}").assertError(400, "validate_only");
+        send("DELETE", topics + "/dry", "{'validate_only': true}").assertError(422, "validate_only");
+        send("POST", topics, "{'topic_name': 'dry', 'replication_factor': 7}").assertError(40002, "replication factor");
+        send("POST", topics, "{'topic_name': 'dry', 'configs': [{'name': 'x', 'value': ''}]}").assertError(40002, "x");
+        send("POST", topics + "/dry/records", "{'value': {'name': 'x'}}").assertError(400, "name");
+        send("POST", "/v3/clusters/other/topics/dry/records", "{'value': {'data': 1}}").assertError(404, "other");
+        send("GET", topics.replace("topics", "consumer-groups/nobody"), "").assertError(404, "nobody");
         assertThat(millrace.get("/topics").toString()).doesNotContain("dry");
     }
 
     @Test
-    void thePlatformsTopicsAreHiddenAndCannotBeDeleted() throws Exception {
+    void internalTopicsAreHiddenAndCannotBeDeleted() throws Exception {
         assertThat(millrace.get("/topics").toString() + millrace.get(topics)).doesNotContain("connect-");
         assertThat(millrace.get("/topics?internal=true").toString())
                 .contains("connect-configs", "connect-offsets", "connect-status");
-        ask("DELETE", topics + "/connect-configs", "").assertError(40002, "internal");
+        send("DELETE", topics + "/connect-configs", "").assertError(40002, "internal");
     }
 
     private static int code(String report) {
@@ -188,7 +188,7 @@ class RestProxyIT {
 
     private static List<JsonNode> read(String consumer, String parameters, int count) {
         List<JsonNode> records = new ArrayList<>();
-        millrace.await(count + " records", LIMIT, () -> {
+        millrace.await(count + " records", TIMEOUT, () -> {
             try {
                 millrace.get(consumer + "/records?timeout=1000" + parameters).forEach(records::add);
                 return records.size() >= count;

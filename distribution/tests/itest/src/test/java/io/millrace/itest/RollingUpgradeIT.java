@@ -91,9 +91,9 @@ class RollingUpgradeIT {
 
     private short metadataVersion(int node) {
         try (Admin admin = Admin.create(ClientSettings.of(nodes.get(node).bootstrap(), Map.of()))) {
-            DescribeFeaturesOptions there = new DescribeFeaturesOptions().nodeId(node + 1);
+            DescribeFeaturesOptions options = new DescribeFeaturesOptions().nodeId(node + 1);
             FinalizedVersionRange level =
-                    admin.describeFeatures(there).featureMetadata().get().finalizedFeatures().get(METADATA_VERSION);
+                    admin.describeFeatures(options).featureMetadata().get().finalizedFeatures().get(METADATA_VERSION);
             return level == null ? 0 : level.maxVersionLevel();
         } catch (ExecutionException | InterruptedException e) {
             throw new AssertionError(e);

@@ -32,20 +32,20 @@ final class RowMeter implements AutoCloseable {
     static final int ROWS = Integer.getInteger("millrace.database.rows", 200_000);
     static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
     static final Set<String> LANES = Set.of(System.getProperty("millrace.database.lanes", "source,sink,snapshot,changes,delay").split(","));
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final String name;
     private final Supplier<String> output;
     private final List<ProcessHandle> processes;
-    private final KafkaConsumer<String, String> reader;
-    private final Map<String, List<Double>> figures = new LinkedHashMap<>();
+    private final KafkaConsumer<String, String> consumer;
+    private final Map<String, List<Double>> measurements = new LinkedHashMap<>();
 
     /** @param output supplies the log that is shown if rows do not arrive */
     RowMeter(String name, String bootstrap, Supplier<String> output, ProcessHandle... processes) {
         this.name = name;
         this.output = output;
         this.processes = List.of(processes);
-        this.reader = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed", "allow.auto.create.topics", "false"),
+        this.consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed", "allow.auto.create.topics", "false"),
                 new StringDeserializer(), new StringDeserializer());
     }
 
@@ -59,29 +59,29 @@ final class RowMeter implements AutoCloseable {
     }
 
     /** Measures from when a fifth of the rows has arrived until all have. Polls rarely, to keep the overhead low. */
-    void pace(String what, LongSupplier done) {
-        await(what + " to begin", () -> done.getAsLong() >= ROWS / 5);
-        long begun = done.getAsLong();
-        assertThat(begun).as("rows at the first poll; more rows are needed to measure throughput").isLessThan(ROWS);
-        long begin = System.nanoTime();
-        long used = processorNanos();
-        await(what + " to finish", () -> done.getAsLong() >= ROWS);
-        double rows = ROWS - begun;
-        tell(what + ", rows/s", rows * 1e9 / (System.nanoTime() - begin));
-        tell(what + ", us of CPU time per row", (processorNanos() - used) / 1e3 / rows);
+    void measureThroughput(String description, LongSupplier rowCount) {
+        await(description + " to begin", () -> rowCount.getAsLong() >= ROWS / 5);
+        long initialRows = rowCount.getAsLong();
+        assertThat(initialRows).as("rows at the first poll; more rows are needed to measure throughput").isLessThan(ROWS);
+        long start = System.nanoTime();
+        long startCpuNanos = cpuNanos();
+        await(description + " to finish", () -> rowCount.getAsLong() >= ROWS);
+        double rows = ROWS - initialRows;
+        report(description + ", rows/s", rows * 1e9 / (System.nanoTime() - start));
+        report(description + ", us of CPU time per row", (cpuNanos() - startCpuNanos) / 1e3 / rows);
     }
 
     /** Runs the selected measurements on a CDC connector that has just been created for the table. */
-    void capture(Statement database, String topic, int singleChanges, Duration longestPause) throws SQLException {
-        pace("snapshot", () -> end(topic));
-        long before = end(topic);
+    void capture(Statement database, String topic, int singleChanges, Duration maxPause) throws SQLException {
+        measureThroughput("snapshot", () -> endOffset(topic));
+        long before = endOffset(topic);
         await("streaming to start", () -> number(database, "SELECT count(*) FROM pg_replication_slots WHERE active") == 1);
         if (LANES.contains("changes")) {
             database.execute("UPDATE rows SET amount = amount + 1");
-            pace("changes", () -> end(topic) - before);
+            measureThroughput("changes", () -> endOffset(topic) - before);
         }
         if (LANES.contains("delay")) {
-            delay(database, topic, singleChanges, longestPause);
+            measureLatency(database, topic, singleChanges, maxPause);
         }
     }
 
@@ -89,35 +89,35 @@ final class RowMeter implements AutoCloseable {
      * Measures the latency from commit to consumer, one change at a time. The changes are randomly spaced, because a
      * connector may poll at intervals.
      */
-    private void delay(Statement database, String topic, int changes, Duration longestPause) throws SQLException {
+    private void measureLatency(Statement database, String topic, int changes, Duration maxPause) throws SQLException {
         TopicPartition partition = new TopicPartition(topic, 0);
-        reader.assign(List.of(partition));
-        reader.seekToEnd(List.of(partition));
-        reader.position(partition);
+        consumer.assign(List.of(partition));
+        consumer.seekToEnd(List.of(partition));
+        consumer.position(partition);
         Random random = new Random(1);
         long[] nanos = new long[changes];
         for (int i = 0; i < changes; i++) {
-            LockSupport.parkNanos(random.nextLong(longestPause.toNanos()));
+            LockSupport.parkNanos(random.nextLong(maxPause.toNanos()));
             database.execute("UPDATE rows SET amount = -1 WHERE id = " + (i + 1));
-            long begin = System.nanoTime();
-            List<ConsumerRecord<String, String>> got = List.of();
-            while (got.isEmpty()) {
-                assertThat(System.nanoTime() - begin).as("nanoseconds that change %d takes", i).isLessThan(LIMIT.toNanos());
-                got = reader.poll(LIMIT).records(partition);
+            long start = System.nanoTime();
+            List<ConsumerRecord<String, String>> records = List.of();
+            while (records.isEmpty()) {
+                assertThat(System.nanoTime() - start).as("nanoseconds that change %d takes", i).isLessThan(TIMEOUT.toNanos());
+                records = consumer.poll(TIMEOUT).records(partition);
             }
-            nanos[i] = System.nanoTime() - begin;
-            assertThat(got).singleElement().satisfies(change -> assertThat(change.value()).contains("\"amount\":-1.0"));
+            nanos[i] = System.nanoTime() - start;
+            assertThat(records).singleElement().satisfies(change -> assertThat(change.value()).contains("\"amount\":-1.0"));
         }
         Arrays.sort(nanos);
-        tell("a single change, ms (median)", nanos[changes / 2] / 1e6);
-        tell("a single change, ms (p99)", nanos[changes * 99 / 100] / 1e6);
+        report("a single change, ms (median)", nanos[changes / 2] / 1e6);
+        report("a single change, ms (p99)", nanos[changes * 99 / 100] / 1e6);
     }
 
     /** Returns the end offset, which also counts transaction markers (about one in thousands of records). */
-    long end(String topic) {
+    long endOffset(String topic) {
         TopicPartition partition = new TopicPartition(topic, 0);
-        List<PartitionInfo> there = reader.partitionsFor(topic);
-        return there == null || there.isEmpty() ? 0 : reader.endOffsets(List.of(partition)).get(partition);
+        List<PartitionInfo> partitions = consumer.partitionsFor(topic);
+        return partitions == null || partitions.isEmpty() ? 0 : consumer.endOffsets(List.of(partition)).get(partition);
     }
 
     static long number(Statement database, String sql) {
@@ -129,34 +129,34 @@ final class RowMeter implements AutoCloseable {
         }
     }
 
-    void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + LIMIT.toNanos();
+    void await(String description, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > end || !processes.stream().allMatch(ProcessHandle::isAlive)) {
-                throw new AssertionError(name + ": timed out waiting for " + what + ":\n" + output.get());
+            if (System.nanoTime() > deadline || !processes.stream().allMatch(ProcessHandle::isAlive)) {
+                throw new AssertionError(name + ": timed out waiting for " + description + ":\n" + output.get());
             }
             Pause.aMoment();
         }
     }
 
-    private long processorNanos() {
+    private long cpuNanos() {
         return processes.stream().mapToLong(process -> process.info().totalCpuDuration().orElseThrow().toNanos()).sum();
     }
 
-    void tell(String what, double value) {
-        System.out.printf("%s: %s: %,.1f%n", name, what, value);
-        figures.computeIfAbsent(what, _ -> new ArrayList<>()).add(value);
+    void report(String description, double value) {
+        System.out.printf("%s: %s: %,.1f%n", name, description, value);
+        measurements.computeIfAbsent(description, _ -> new ArrayList<>()).add(value);
     }
 
     /** Returns the median over the rounds for each measurement. */
     Map<String, Double> medians() {
         Map<String, Double> medians = new LinkedHashMap<>();
-        figures.forEach((what, values) -> medians.put(what, values.stream().sorted().skip(values.size() / 2).findFirst().orElseThrow()));
+        measurements.forEach((description, values) -> medians.put(description, values.stream().sorted().skip(values.size() / 2).findFirst().orElseThrow()));
         return medians;
     }
 
     @Override
     public void close() {
-        reader.close();
+        consumer.close();
     }
 }

@@ -29,7 +29,7 @@ final class SchemaRegistry implements AutoCloseable {
     static SchemaRegistry start() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         SchemaRegistry registry = new SchemaRegistry(server);
-        server.createContext("/", registry::answer);
+        server.createContext("/", registry::handle);
         server.start();
         return registry;
     }
@@ -38,7 +38,7 @@ final class SchemaRegistry implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/apis/registry/v2";
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handle(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         Matcher id = ID.matcher(path);

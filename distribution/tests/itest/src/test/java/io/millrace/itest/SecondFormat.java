@@ -63,8 +63,8 @@ final class SecondFormat {
         try (Admin admin = Admin.create(cluster.client("admin"));
                 KafkaConsumer<String, String> consumer = consumer("admin")) {
             topicsAreReplicated(admin);
-            recordsAndGroupOffsetsAreThere(admin, consumer);
-            usersAndAclsAreThere(admin);
+            recordsAndGroupOffsetsExist(admin, consumer);
+            usersAndAclsExist(admin);
             theTransactionalProducerContinues(consumer);
             aclsAreEnforced();
             theConnectorContinuesAtItsOffset(consumer);
@@ -85,7 +85,7 @@ final class SecondFormat {
                 .isEqualTo("65536");
     }
 
-    private void recordsAndGroupOffsetsAreThere(Admin admin, KafkaConsumer<String, String> consumer)
+    private void recordsAndGroupOffsetsExist(Admin admin, KafkaConsumer<String, String> consumer)
             throws Exception {
         for (int partition = 0; partition < 3; partition++) {
             assertThat(awaitValues(consumer, "orders", partition, 10)).isEqualTo(
@@ -97,15 +97,15 @@ final class SecondFormat {
                 new TopicPartition("orders", 2), new OffsetAndMetadata(10)));
     }
 
-    private void usersAndAclsAreThere(Admin admin) throws Exception {
+    private void usersAndAclsExist(Admin admin) throws Exception {
         assertThat(admin.describeUserScramCredentials().users().get())
                 .containsExactlyInAnyOrder("admin", "reader", "writer");
         assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).map(SecondFormat::describe)
                 .containsExactlyInAnyOrder("ALLOW User:reader READ TOPIC LITERAL *",
                         "DENY User:reader READ TOPIC PREFIXED pay", "ALLOW User:reader READ GROUP LITERAL readers",
                         "ALLOW User:writer WRITE TOPIC LITERAL visits");
-        try (Admin stranger = Admin.create(cluster.client("stranger"))) {
-            assertThatThrownBy(() -> stranger.listTopics().names().get())
+        try (Admin unknownUser = Admin.create(cluster.client("stranger"))) {
+            assertThatThrownBy(() -> unknownUser.listTopics().names().get())
                     .hasRootCauseInstanceOf(SaslAuthenticationException.class);
         }
     }
@@ -153,9 +153,9 @@ final class SecondFormat {
         }
     }
 
-    private KafkaProducer<String, String> producer(String user, Map<String, Object> more) {
+    private KafkaProducer<String, String> producer(String user, Map<String, Object> overrides) {
         Map<String, Object> settings = cluster.client(user);
-        settings.putAll(more);
+        settings.putAll(overrides);
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 

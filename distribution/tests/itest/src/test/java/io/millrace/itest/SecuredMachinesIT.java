@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.COMPAT)
 class SecuredMachinesIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     /** Settings are in the working directory, as in an unpacked archive. A sibling directory is the other machine. */
-    private static final String TYPED = """
+    private static final String SCRIPT = """
             set -e
             scp() { cp -r "$2" "../b/${3#b.example.org:}"; }
             millrace() {
@@ -37,42 +37,42 @@ class SecuredMachinesIT {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private String type(HostNetwork.Host host, String machine, String commands) throws IOException, InterruptedException {
+    private String shell(HostNetwork.Host host, String machine, String commands) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(host.command());
-        Path here = Files.createDirectories(folder.resolve(machine));
-        line.addAll(List.of("bash", "-c", "cd '" + here + "'\n" + TYPED.formatted(Millrace.home(), commands)));
-        Result result = Result.of(LIMIT, line, Map.of("MILLRACE_OPTS", "-Djdk.net.hosts.file=" + folder.resolve("hosts"), "XDG_STATE_HOME", here.resolve("state").toString(),
+        Path workingDirectory = Files.createDirectories(directory.resolve(machine));
+        line.addAll(List.of("bash", "-c", "cd '" + workingDirectory + "'\n" + SCRIPT.formatted(Millrace.home(), commands)));
+        Result result = Result.of(TIMEOUT, line, Map.of("MILLRACE_OPTS", "-Djdk.net.hosts.file=" + directory.resolve("hosts"), "XDG_STATE_HOME", workingDirectory.resolve("state").toString(),
                 "MILLRACE_URL", "", "MILLRACE_DATA", ""));
         assertThat(result.exitCode()).as("%s%n%s", commands, result.output()).isZero();
         return result.output();
     }
 
     @Test
-    void aSecondMachineJoinsWithTheFolderThatWasMadeForIt() throws Exception {
+    void aSecondMachineJoinsWithTheDirectoryCreatedForIt() throws Exception {
         List<String> blocks = PageBlock.of(Files.readString(Path.of("..", "..", "..", "docs", "security.md"))).stream().map(PageBlock::text).toList();
         String[] joining = blocks.stream().filter(block -> block.startsWith("millrace secure --node a")).findFirst().orElseThrow().split("\n\n");
         assertThat(joining).as("the commands for a, then those for b").hasSize(2);
         String renewing = blocks.stream().filter(block -> block.startsWith("millrace secure --node b")).findFirst().orElseThrow();
-        Files.createDirectories(folder.resolve("b"));
+        Files.createDirectories(directory.resolve("b"));
         try (HostNetwork network = HostNetwork.create(2, "a secured cluster on several machines")) {
-            Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n%s a.example.org\n%s b.example.org\n".formatted(network.host(0).address(), network.host(1).address()));
+            Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n%s a.example.org\n%s b.example.org\n".formatted(network.host(0).address(), network.host(1).address()));
             try {
-                type(network.host(0), "a", joining[0]);
-                type(network.host(1), "b", joining[1]);
-                type(network.host(0), "a", "millrace topic create orders --replicas 2 && millrace produce orders tea");
-                assertThat(type(network.host(0), "a", "millrace topic describe orders")).as("replicas on both").containsPattern("\\[(1, 2|2, 1)]");
-                assertThat(type(network.host(0), "a", "millrace consume orders --bootstrap b.example.org:9092 --client-config etc/tls/admin.properties")).isEqualTo("tea\n");
+                shell(network.host(0), "a", joining[0]);
+                shell(network.host(1), "b", joining[1]);
+                shell(network.host(0), "a", "millrace topic create orders --replicas 2 && millrace produce orders tea");
+                assertThat(shell(network.host(0), "a", "millrace topic describe orders")).as("replicas on both").containsPattern("\\[(1, 2|2, 1)]");
+                assertThat(shell(network.host(0), "a", "millrace consume orders --bootstrap b.example.org:9092 --client-config etc/tls/admin.properties")).isEqualTo("tea\n");
 
-                Path certificate = folder.resolve("b/node-b/tls/node.crt");
+                Path certificate = directory.resolve("b/node-b/tls/node.crt");
                 String before = Files.readString(certificate);
-                type(network.host(0), "a", renewing);
+                shell(network.host(0), "a", renewing);
                 assertThat(Files.readString(certificate)).isNotEqualTo(before);
-                assertThat(type(network.host(1), "b", "millrace status")).as("the node keeps running").contains("b.example.org:9092");
+                assertThat(shell(network.host(1), "b", "millrace status")).as("the node keeps running").contains("b.example.org:9092");
             } finally {
                 for (String machine : List.of("b", "a")) {
-                    Millrace.command(LIMIT, "stop", "--data", folder.resolve(machine).resolve("data").toString());
+                    Millrace.command(TIMEOUT, "stop", "--data", directory.resolve(machine).resolve("data").toString());
                 }
             }
         }

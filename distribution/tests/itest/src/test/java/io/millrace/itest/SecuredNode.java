@@ -33,7 +33,7 @@ final class SecuredNode implements AutoCloseable {
     static final String ANONYMOUS = "anonymous";
     static final String ADMIN = "admin";
 
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path directory;
     private final int kafkaPort = Millrace.freePort();
@@ -62,7 +62,7 @@ final class SecuredNode implements AutoCloseable {
                 "--data", file("data").toString(), "--etc", file("etc").toString(),
                 "--listen", "127.0.0.1:" + kafkaPort, "--http", "127.0.0.1:" + httpPort));
         command.addAll(List.of(options));
-        Result started = Millrace.commandWith(environment, LIMIT, command.toArray(String[]::new));
+        Result started = Millrace.commandWith(environment, TIMEOUT, command.toArray(String[]::new));
         assertThat(started.exitCode()).as(started.output()).isZero();
         try (InputStream settings = Files.newInputStream(file("etc/tls/admin.properties"))) {
             administrator.load(settings);
@@ -79,11 +79,11 @@ final class SecuredNode implements AutoCloseable {
         if (http != null) {
             http.shutdownNow();
         }
-        http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(trustingItsAuthority())
+        http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(sslContext())
                 .localAddress(InetAddress.ofLiteral(address)).build();
     }
 
-    private SSLContext trustingItsAuthority() throws IOException, GeneralSecurityException {
+    private SSLContext sslContext() throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         try (InputStream certificate = Files.newInputStream(file("etc/tls/ca.crt"))) {
@@ -126,19 +126,19 @@ final class SecuredNode implements AutoCloseable {
         String type = target.startsWith("/topics/") ? "application/vnd.kafka.json.v2+json"
                 : target.startsWith("/consumers/") ? "application/vnd.kafka.v2+json" : "application/json";
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + httpPort + target))
-                .timeout(LIMIT).header("Content-Type", type).method(method, HttpRequest.BodyPublishers.ofString(body));
+                .timeout(TIMEOUT).header("Content-Type", type).method(method, HttpRequest.BodyPublishers.ofString(body));
         if (!user.equals(ANONYMOUS)) {
-            byte[] login = (user + ":" + password(user)).getBytes(StandardCharsets.UTF_8);
-            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+            byte[] credentials = (user + ":" + password(user)).getBytes(StandardCharsets.UTF_8);
+            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
         }
         return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+    void await(String description, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.call()) {
             if (System.nanoTime() > deadline) {
-                throw new AssertionError("timed out waiting for " + what + ":\n" + Files.readString(file("data/logs/millrace.log")));
+                throw new AssertionError("timed out waiting for " + description + ":\n" + Files.readString(file("data/logs/millrace.log")));
             }
             Pause.aMoment();
         }
@@ -150,7 +150,7 @@ final class SecuredNode implements AutoCloseable {
             http.shutdownNow();
         }
         try {
-            Millrace.command(LIMIT, "stop", "--data", file("data").toString());
+            Millrace.command(TIMEOUT, "stop", "--data", file("data").toString());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

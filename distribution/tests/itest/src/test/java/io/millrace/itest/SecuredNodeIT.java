@@ -44,13 +44,13 @@ class SecuredNodeIT {
     }
 
     @Test
-    void everyRouteServesExactlyThoseWhoMayAndNoSecretIsShown() throws Exception {
+    void everyRouteServesExactlyTheAuthorizedUsersAndNoSecretLeaks() throws Exception {
         checkAccessAndSecrets("INFO");
     }
 
     @Test
     @Tag(Suite.COMPAT)
-    void noSecretIsShownInADebugLog() throws Exception {
+    void noSecretLeaksIntoADebugLog() throws Exception {
         checkAccessAndSecrets("DEBUG");
     }
 
@@ -61,12 +61,12 @@ class SecuredNodeIT {
                 node.succeed("PUT", "/admin/loggers/root", "{\"level\": \"" + logLevel + "\"}");
             }
             AccessTable table = new AccessTable(node, Setting.DEFAULT);
-            List<String> responses = canaries.provoke(node, table);
+            List<String> responses = canaries.provokeFailures(node, table);
             checkUsersAndTheirHosts(node);
-            checkThatARefusedProducerIsClosed(node);
+            checkThatAnUnauthorizedProducerIsClosed(node);
             SoftAssertions softly = new SoftAssertions();
             softly.assertThat(table.violations(responses)).as("responses that the table does not allow").isEmpty();
-            softly.assertThat(canaries.found(node, responses)).as("leaked secrets").isEmpty();
+            softly.assertThat(canaries.findLeaks(node, responses)).as("leaked secrets").isEmpty();
             softly.assertAll();
         }
     }
@@ -96,7 +96,7 @@ class SecuredNodeIT {
     }
 
     /** An unauthorized producer that stayed open would keep requesting a producer id, thousands of times a minute. */
-    private static void checkThatARefusedProducerIsClosed(SecuredNode node) throws Exception {
+    private static void checkThatAnUnauthorizedProducerIsClosed(SecuredNode node) throws Exception {
         node.succeed("PUT", "/admin/loggers/org.apache.kafka.clients.producer.KafkaProducer", "{\"level\": \"INFO\"}");
         assertThat(node.send(AccessTable.READER, "POST", "/topics/orders", "{\"records\": [{\"value\": 1}]}").statusCode())
                 .isEqualTo(403);
@@ -107,7 +107,7 @@ class SecuredNodeIT {
     @ParameterizedTest
     @EnumSource(names = "DEFAULT", mode = EnumSource.Mode.EXCLUDE)
     @Tag(Suite.COMPAT)
-    void everyRouteServesExactlyThoseWhoMayWithALenientAuthorizer(Setting setting) throws Exception {
+    void everyRouteServesExactlyTheAuthorizedUsersWithALenientAuthorizer(Setting setting) throws Exception {
         try (SecuredNode node = SecuredNode.start(directory, Canaries.ENVIRONMENT, "--set", setting.option())) {
             assertThat(new AccessTable(node, setting).violations(new ArrayList<>())).isEmpty();
         }

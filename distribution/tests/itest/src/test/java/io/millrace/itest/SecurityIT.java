@@ -33,17 +33,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(4)
 class SecurityIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private Path data;
     private Path etc;
     private final int kafka = Millrace.freePort();
     private final int http = Millrace.freePort();
 
     private static String run(int exitCode, String... command) throws Exception {
-        Result result = Millrace.command(LIMIT, command);
+        Result result = Millrace.command(TIMEOUT, command);
         assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
         return result.output();
     }
@@ -55,12 +55,12 @@ class SecurityIT {
     }
 
     @Test
-    void thoseWhoMayAreServedAndConnectorsRunOn() throws Exception {
-        data = folder.resolve("data");
-        etc = folder.resolve("etc");
-        Path plugins = Files.createDirectories(folder.resolve("plugins"));
+    void authorizedUsersAreServedAndConnectorsKeepRunning() throws Exception {
+        data = directory.resolve("data");
+        etc = directory.resolve("etc");
+        Path plugins = Files.createDirectories(directory.resolve("plugins"));
         Files.copy(Path.of("target", "plugins", "connect-file.jar"), plugins.resolve("connect-file.jar"));
-        Path input = Files.writeString(folder.resolve("in.txt"), "one\ntwo\n");
+        Path input = Files.writeString(directory.resolve("in.txt"), "one\ntwo\n");
         Files.writeString(Files.createDirectories(etc.resolve("connectors")).resolve("lines.json"), """
                 {"name": "lines", "config": {"connector.class": "org.apache.kafka.connect.file.FileStreamSourceConnector", "file": "%s", "topic": "lines",
                  "key.converter": "org.apache.kafka.connect.storage.StringConverter", "value.converter": "org.apache.kafka.connect.storage.StringConverter"}}
@@ -77,35 +77,35 @@ class SecurityIT {
             try (KafkaProducer<String, String> producer = new KafkaProducer<>(plain, new StringSerializer(), new StringSerializer())) {
                 assertThatThrownBy(() -> producer.send(new ProducerRecord<>("lines", "three")).get()).hasRootCauseInstanceOf(TopicAuthorizationException.class);
             }
-            try (Admin stranger = Admin.create(client("reader", "guessed"))) {
-                assertThatThrownBy(() -> stranger.listTopics().names().get()).hasRootCauseInstanceOf(SaslAuthenticationException.class);
+            try (Admin wrongPassword = Admin.create(client("reader", "guessed"))) {
+                assertThatThrownBy(() -> wrongPassword.listTopics().names().get()).hasRootCauseInstanceOf(SaslAuthenticationException.class);
             }
             assertThat(run(0, "connector", "list", "--data", data.toString())).contains("lines", "RUNNING");
             assertThat(run(0, "topic", "list", "--data", data.toString())).as("with the credentials in the node's configuration directory").contains("lines");
-            if (Browser.program().isPresent()) {
-                browse(Browser.program().get(), password);
+            if (Browser.executable().isPresent()) {
+                browse(Browser.executable().get(), password);
             }
             assertThat(run(1, "connector", "list", "--url", "https://localhost:" + http, "--ca", etc.resolve("tls/ca.crt").toString(), "--user", "reader:" + password))
                     .contains("User:reader may not GET /connectors");
             assertThat(Files.readString(data.resolve("logs/audit.log"))).contains("refused User:reader from 127.0.0.1: write topic lines (Produce)",
                     "the password of reader is wrong");
-            goesOnWithOthers(started, input, password);
+            assertFailover(started, input, password);
         } finally {
             // It may have been killed.
-            Millrace.command(LIMIT, "stop", "--data", data.toString());
+            Millrace.command(TIMEOUT, "stop", "--data", data.toString());
         }
     }
 
     /** Adds two nodes and kills the first. Users, ACLs, records and the connector must survive. */
-    private void goesOnWithOthers(String first, Path input, String reader) throws Exception {
+    private void assertFailover(String first, Path input, String reader) throws Exception {
         int second = Millrace.freePort();
         int third = Millrace.freePort();
         try {
             for (int port : List.of(second, third)) {
-                run(0, "start", "--background", "--data", folder.resolve("data-" + port).toString(), "--etc", etc.toString(), "--listen", "127.0.0.1:" + port, "--http",
-                        "127.0.0.1:" + Millrace.freePort(), "--plugins", folder.resolve("plugins").toString(), "--join", "127.0.0.1:" + kafka);
+                run(0, "start", "--background", "--data", directory.resolve("data-" + port).toString(), "--etc", etc.toString(), "--listen", "127.0.0.1:" + port, "--http",
+                        "127.0.0.1:" + Millrace.freePort(), "--plugins", directory.resolve("plugins").toString(), "--join", "127.0.0.1:" + kafka);
             }
-            String writer = run(0, "user", "add", "writer", "--write", "sent", "--data", folder.resolve("data-" + second).toString())
+            String writer = run(0, "user", "add", "writer", "--write", "sent", "--data", directory.resolve("data-" + second).toString())
                     .replaceAll("(?s).* password (\\S+).*", "$1");
             Map<String, Object> settings = client("writer", writer);
             settings.putAll(Map.of("bootstrap.servers", "127.0.0.1:" + third, "acks", "all"));
@@ -119,7 +119,7 @@ class SecurityIT {
             assertThat(read(reader, "127.0.0.1:" + second, 3)).containsExactly("one", "two", "three");
         } finally {
             for (int port : List.of(third, second)) {
-                Millrace.command(LIMIT, "stop", "--data", folder.resolve("data-" + port).toString());
+                Millrace.command(TIMEOUT, "stop", "--data", directory.resolve("data-" + port).toString());
             }
         }
     }
@@ -132,21 +132,21 @@ class SecurityIT {
         }
         administrator.put("bootstrap.servers", bootstrap);
         try (Admin admin = Admin.create(administrator)) {
-            long end = System.nanoTime() + LIMIT.toNanos();
-            List<Integer> inSync;
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
+            List<Integer> isrSizes;
             do {
                 Pause.aMoment();
                 Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-                inSync = admin.describeTopics(topics).allTopicNames().get().values().stream().flatMap(topic -> topic.partitions().stream())
+                isrSizes = admin.describeTopics(topics).allTopicNames().get().values().stream().flatMap(topic -> topic.partitions().stream())
                         .map(partition -> partition.isr().size()).distinct().toList();
-            } while (!inSync.equals(List.of(3)) && System.nanoTime() < end);
-            assertThat(inSync).as("ISR sizes").containsExactly(3);
+            } while (!isrSizes.equals(List.of(3)) && System.nanoTime() < deadline);
+            assertThat(isrSizes).as("ISR sizes").containsExactly(3);
         }
     }
 
     /** A user who may read one topic sees only that topic. */
     private void browse(Path chromium, String password) throws Exception {
-        try (Browser browser = Browser.open(chromium, folder, "https://localhost:" + http + "/#/topics")) {
+        try (Browser browser = Browser.open(chromium, directory, "https://localhost:" + http + "/#/topics")) {
             browser.type("Name", "reader");
             browser.type("Password", "guessed");
             browser.click("Log in");

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class SettingsIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String JSON = "org.apache.kafka.connect.json.JsonConverter";
     private static final String STRING = "org.apache.kafka.connect.storage.StringConverter";
 
@@ -65,9 +65,9 @@ class SettingsIT {
             Path large = Files.write(directory.resolve("large.jar"), noise);
             assertThat(plugin("install", large.toString()).output()).contains("plugin.max.bytes");
 
-            PluginFile crowded = probe();
-            IntStream.range(0, 20).forEach(number -> crowded.text("file-" + number, ""));
-            assertThat(plugin("install", crowded.writeTo(directory.resolve("crowded.jar")).toString()).output()).contains("plugin.max.entries");
+            PluginFile tooManyEntries = probe();
+            IntStream.range(0, 20).forEach(number -> tooManyEntries.text("file-" + number, ""));
+            assertThat(plugin("install", tooManyEntries.writeTo(directory.resolve("crowded.jar")).toString()).output()).contains("plugin.max.entries");
 
             assertThat(plugin("install", stuckBundle().toString()).output()).contains("has not returned within 2000 ms");
         }
@@ -77,7 +77,7 @@ class SettingsIT {
     void aSettingThatCannotTakeEffectIsReportedAtTheStart() {
         try (Millrace node = Millrace.fork(directory.resolve("data"), "start", "--set", "min.insync.replicas=2",
                 "--set", "listen.protocol=SASL_PLAINTEXT", "--set", "listener.name.plaintext.max.connections=5")) {
-            node.await("the start", LIMIT, () -> node.output().contains("ready"));
+            node.await("the start", TIMEOUT, () -> node.output().contains("ready"));
             assertThat(node.output()).contains("min.insync.replicas=2 has no effect", "listener.name.plaintext.max.connections has no effect");
         }
     }
@@ -99,7 +99,7 @@ class SettingsIT {
             Files.move(probe().writeTo(directory.resolve("probe-1.0.0.jar")), deploy.resolve("probe-1.0.0.jar"));
             assertThat(node.awaitPlugin("probe")).isEqualTo("1.0.0");
             source(node, "steady", "");
-            node.await("a poll", LIMIT, () -> !calls("steady", "poll").isEmpty());
+            node.await("a poll", TIMEOUT, () -> !calls("steady", "poll").isEmpty());
 
             node.sendFile("PUT", "/plugins/probe?filename=probe-2.0.0.jar", release("2.0.0"));
             assertThat(System.currentTimeMillis()).isGreaterThan(calls("steady", "start").getLast() + 3_000);
@@ -120,7 +120,7 @@ class SettingsIT {
             source(node, "converted", "");
             consumer.assign(List.of(new TopicPartition("converted", 0)));
             consumer.seekToBeginning(List.of());
-            ConsumerRecord<String, String> record = consumer.poll(LIMIT).iterator().next();
+            ConsumerRecord<String, String> record = consumer.poll(TIMEOUT).iterator().next();
 
             assertThat(record.key()).isEqualTo("\0k\0e\0y");
             assertThat(record.value()).isEqualTo("\"value\"");
@@ -147,12 +147,12 @@ class SettingsIT {
             }
             assertThat(System.currentTimeMillis()).isGreaterThan(created + 5_500);
 
-            node.await("a restart", LIMIT, () -> calls("failing", "start").size() > 1);
+            node.await("a restart", TIMEOUT, () -> calls("failing", "start").size() > 1);
             assertThat(calls("failing", "start").get(1)).isGreaterThan(calls("failing", "start").getFirst() + 3_000);
 
             long stopped = System.currentTimeMillis();
             node.send("PUT", "/connectors/blocked/stop", "");
-            node.await("an interrupt", LIMIT, () -> !calls("blocked", "interrupted").isEmpty());
+            node.await("an interrupt", TIMEOUT, () -> !calls("blocked", "interrupted").isEmpty());
             assertThat(calls("blocked", "interrupted").getFirst()).isGreaterThan(stopped + 7_500);
         }
     }
@@ -164,9 +164,9 @@ class SettingsIT {
             install(node);
             admin.createTopics(List.of(new NewTopic("steady", 1, (short) 1))).all().get();
             source(node, "without-topic", "");
-            node.await("a poll", LIMIT, () -> !calls("without-topic", "poll").isEmpty());
+            node.await("a poll", TIMEOUT, () -> !calls("without-topic", "poll").isEmpty());
             source(node, "steady", "");
-            node.await("many polls of the other source", LIMIT, () -> calls("steady", "poll").size() > 50);
+            node.await("many polls of the other source", TIMEOUT, () -> calls("steady", "poll").size() > 50);
 
             assertThat(calls("without-topic", "poll")).hasSizeLessThan(10);
         }
@@ -202,12 +202,12 @@ class SettingsIT {
     private Millrace start(String... settings) {
         Millrace node = Millrace.start(directory.resolve("data"),
                 Stream.of(settings).flatMap(setting -> Stream.of("--set", setting)).toArray(String[]::new));
-        node.await("the Connect runtime", LIMIT, () -> node.answers("/connectors"));
+        node.await("the Connect runtime", TIMEOUT, () -> node.answers("/connectors"));
         return node;
     }
 
     private static String succeed(String... command) throws Exception {
-        Result result = Millrace.command(LIMIT, command);
+        Result result = Millrace.command(TIMEOUT, command);
         assertThat(result.exitCode()).as(result.output()).isZero();
         return result.output();
     }
@@ -216,7 +216,7 @@ class SettingsIT {
         List<String> command = new ArrayList<>(List.of("plugin"));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--data", directory.resolve("data").toString()));
-        return Millrace.command(LIMIT, command.toArray(String[]::new));
+        return Millrace.command(TIMEOUT, command.toArray(String[]::new));
     }
 
     private static PluginFile probe() {
@@ -258,15 +258,15 @@ class SettingsIT {
         try {
             return !Files.exists(file) ? List.of() : Files.readAllLines(file).stream()
                     .filter(line -> line.startsWith(call + " ")).map(line -> Long.parseLong(line.substring(call.length() + 1))).toList();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static SSLContext trusting(Path authority) throws Exception {
+    private static SSLContext trusting(Path caCertificate) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        try (InputStream pem = Files.newInputStream(authority)) {
+        try (InputStream pem = Files.newInputStream(caCertificate)) {
             store.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -30,7 +30,7 @@ final class ShippedSoftware {
     private static final String SHADED = "/shaded/";
 
     private final Map<String, String> components = new TreeMap<>();
-    private final Map<String, String> carriedTexts = new TreeMap<>();
+    private final Map<String, String> embeddedTexts = new TreeMap<>();
 
     private ShippedSoftware() {
     }
@@ -56,8 +56,8 @@ final class ShippedSoftware {
     }
 
     /** Maps the location of each licence or notice file inside a jar to its content. */
-    Map<String, String> carriedTexts() {
-        return carriedTexts;
+    Map<String, String> embeddedTexts() {
+        return embeddedTexts;
     }
 
     private void visitFile(String location, InputStream content) throws IOException {
@@ -90,7 +90,7 @@ final class ShippedSoftware {
                 components.putIfAbsent(directory, location);
             }
             if (LICENSE_TEXT.matcher(path).matches()) {
-                carriedTexts.put(location, new String(jar.readAllBytes(), UTF_8));
+                embeddedTexts.put(location, new String(jar.readAllBytes(), UTF_8));
             } else {
                 visitFile(location, jar);
             }

@@ -22,29 +22,29 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.FAULTS)
 class SinkRestartIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void topicsAndPartitionsThatCameJustBeforeAKillAreReadAfterIt() throws Exception {
+    void topicsAndPartitionsCreatedJustBeforeAKillAreReadAfterIt() throws Exception {
         int port = Millrace.freePort();
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         try (Millrace millrace = Millrace.startOn(port, data); Admin admin = Admin.create(ClientSettings.of(millrace.bootstrap(), Map.of()))) {
             admin.createTopics(List.of(new NewTopic("shop.orders", 1, (short) 1), new NewTopic("payments", 1, (short) 1))).all().get();
             millrace.sendFile("POST", "/plugins?filename=connect-file.jar", Path.of("target", "plugins", "connect-file.jar"));
             sink(millrace, "pattern", "\"topics.regex\": \"shop.*\"");
             sink(millrace, "list", "\"topics\": \"payments\", \"tasks.max\": \"2\"");
-            arrives(millrace, "shop.orders", 0, "pattern");
-            arrives(millrace, "payments", 0, "list");
+            assertDelivered(millrace, "shop.orders", 0, "pattern");
+            assertDelivered(millrace, "payments", 0, "list");
             admin.createTopics(List.of(new NewTopic("shop.customers", 1, (short) 1))).all().get();
             admin.createPartitions(Map.of("payments", NewPartitions.increaseTo(2))).all().get();
             millrace.kill();
         }
         try (Millrace millrace = Millrace.startOn(port, data)) {
-            arrives(millrace, "shop.customers", 0, "pattern");
-            arrives(millrace, "payments", 1, "list");
+            assertDelivered(millrace, "shop.customers", 0, "pattern");
+            assertDelivered(millrace, "payments", 1, "list");
         }
     }
 
@@ -53,17 +53,17 @@ class SinkRestartIT {
         millrace.send("POST", "/connectors", """
                 {"name": "%s", "config": {"connector.class": "FileStreamSink", "file": "%s", %s, "consumer.override.metadata.max.age.ms": "600000",
                  "key.converter": "org.apache.kafka.connect.storage.StringConverter", "value.converter": "org.apache.kafka.connect.storage.StringConverter"}}"""
-                .formatted(name, Files.createFile(folder.resolve(name)), topics));
+                .formatted(name, Files.createFile(directory.resolve(name)), topics));
     }
 
-    private void arrives(Millrace millrace, String topic, int partition, String sink) throws Exception {
+    private void assertDelivered(Millrace millrace, String topic, int partition, String sink) throws Exception {
         String value = topic + "-" + partition;
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(ClientSettings.of(millrace.bootstrap(), Map.of()), new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(topic, partition, null, value)).get();
         }
-        millrace.await("the record of " + value, LIMIT, () -> {
+        millrace.await("the record of " + value, TIMEOUT, () -> {
             try {
-                return Files.readString(folder.resolve(sink)).contains(value);
+                return Files.readString(directory.resolve(sink)).contains(value);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -78,14 +78,14 @@ final class SpreadEvents implements AutoCloseable {
     }
 
     /** Returns the longest gap between two results for each partition, in milliseconds. */
-    List<Long> silences(String program) {
+    List<Long> maxGaps(String program) {
         Map<Integer, Long> last = new TreeMap<>();
-        Map<Integer, Long> longest = new TreeMap<>();
+        Map<Integer, Long> maxGaps = new TreeMap<>();
         for (ConsumerRecord<String, String> result : results(program)) {
             Long before = last.put(result.partition(), result.timestamp());
-            longest.merge(result.partition(), before == null ? 0 : result.timestamp() - before, Math::max);
+            maxGaps.merge(result.partition(), before == null ? 0 : result.timestamp() - before, Math::max);
         }
-        return List.copyOf(longest.values());
+        return List.copyOf(maxGaps.values());
     }
 
     private List<ConsumerRecord<String, String>> results(String program) {
@@ -95,8 +95,8 @@ final class SpreadEvents implements AutoCloseable {
                 "false", "fetch.max.wait.ms", "20")), new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-            while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
+            Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
+            while (endOffsets.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
                 consumer.poll(Duration.ofMillis(50)).forEach(results::add);
             }
         }

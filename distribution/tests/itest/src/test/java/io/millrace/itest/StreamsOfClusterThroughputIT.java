@@ -27,31 +27,31 @@ import org.junit.jupiter.api.io.TempDir;
 class StreamsOfClusterThroughputIT {
 
     private static final int NODES = 3;
-    private static final ClientQuotaEntity SOMEBODY = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "somebody"));
+    private static final ClientQuotaEntity UNUSED_CLIENT = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "somebody"));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private static Path folder;
+    private static Path directory;
 
     @Test
     void aRecordCostsLessThanWithKafkasProducer() throws Exception {
         List<Millrace> nodes = new ArrayList<>();
-        Map<String, Double> least = new TreeMap<>();
+        Map<String, Double> minimum = new TreeMap<>();
         try {
             for (int node = 0; node < NODES; node++) {
-                Millrace started = Millrace.fork(folder.resolve("node-" + node), node == 0 ? new String[] {"start"} : new String[] {"start", "--join", nodes.getFirst().bootstrap()});
+                Millrace started = Millrace.fork(directory.resolve("node-" + node), node == 0 ? new String[] {"start"} : new String[] {"start", "--join", nodes.getFirst().bootstrap()});
                 nodes.add(started);
                 started.await("node " + node + " to be ready", Duration.ofMinutes(2), () -> started.answers("/status"));
             }
             Millrace first = nodes.getFirst();
             StreamsThroughputIT.fill(first.bootstrap(), NODES);
-            first.sendFile("POST", "/plugins?filename=measured-1.0.0.jar", PluginFile.of(Measured.class).writeTo(folder.resolve("measured-1.0.0.jar")));
+            first.sendFile("POST", "/plugins?filename=measured-1.0.0.jar", PluginFile.of(Measured.class).writeTo(directory.resolve("measured-1.0.0.jar")));
             for (int round = 0; round < StreamsThroughputIT.ROUNDS; round++) {
                 for (String program : StreamsThroughputIT.PROGRAMS) {
-                    for (boolean kafkas : new boolean[] {true, false}) {
-                        limit(first, kafkas ? 1e12 : null);
-                        String name = program + "-" + round + (kafkas ? "-producer" : "-process");
+                    for (boolean useKafkaProducer : new boolean[] {true, false}) {
+                        setQuota(first, useKafkaProducer ? 1e12 : null);
+                        String name = program + "-" + round + (useKafkaProducer ? "-producer" : "-process");
                         StreamsThroughputIT.Cost cost = cost(nodes, name, program);
-                        least.merge(program + (kafkas ? " with Kafka's producer" : " in the process"), cost.microseconds(), Math::min);
+                        minimum.merge(program + (useKafkaProducer ? " with Kafka's producer" : " in the process"), cost.microseconds(), Math::min);
                         System.out.printf(Locale.ROOT, "%s: %.2f us, %.0f records/s%n", name, cost.microseconds(), cost.perSecond());
                     }
                 }
@@ -59,14 +59,14 @@ class StreamsOfClusterThroughputIT {
         } finally {
             nodes.forEach(Millrace::close);
         }
-        System.out.println("minimum of " + StreamsThroughputIT.ROUNDS + " rounds, in us: " + least);
-        StreamsThroughputIT.PROGRAMS.forEach(program -> assertThat(least.get(program + " in the process")).as(program).isLessThan(least.get(program + " with Kafka's producer")));
+        System.out.println("minimum of " + StreamsThroughputIT.ROUNDS + " rounds, in us: " + minimum);
+        StreamsThroughputIT.PROGRAMS.forEach(program -> assertThat(minimum.get(program + " in the process")).as(program).isLessThan(minimum.get(program + " with Kafka's producer")));
     }
 
     private static StreamsThroughputIT.Cost cost(List<Millrace> nodes, String name, String program) throws Exception {
         nodes.getFirst().send("POST", "/jobs", "{\"name\": \"%s\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\"}}".formatted(name, Measured.PROGRAM, program));
         try {
-            return StreamsThroughputIT.measured(name, program, nodes.getFirst().bootstrap(),
+            return StreamsThroughputIT.measure(name, program, nodes.getFirst().bootstrap(),
                     nodes.stream().map(node -> ProcessHandle.of(node.pid()).orElseThrow()).toArray(ProcessHandle[]::new));
         } finally {
             nodes.getFirst().send("DELETE", "/jobs/" + name, null);
@@ -74,9 +74,9 @@ class StreamsOfClusterThroughputIT {
     }
 
     /** @param bytes the quota in bytes per second for an unused client id; null removes it */
-    private static void limit(Millrace node, Double bytes) throws Exception {
+    private static void setQuota(Millrace node, Double bytes) throws Exception {
         try (Admin admin = Admin.create(ClientSettings.of(node.bootstrap()))) {
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(SOMEBODY, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytes))))).all().get();
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(UNUSED_CLIENT, List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytes))))).all().get();
         }
     }
 }

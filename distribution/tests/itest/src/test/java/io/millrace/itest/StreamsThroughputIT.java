@@ -41,13 +41,13 @@ class StreamsThroughputIT {
     static final int ROUNDS = Integer.getInteger("millrace.throughput.rounds", 3);
     private static final String ENGINE = System.getProperty("millrace.streams.engine", "millrace");
     static final List<String> PROGRAMS = List.of(System.getProperty("millrace.streams.programs", "map,count,tumbling,sessions,join,tables").split(","));
-    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int KEYS = 100_000;
     private static final int PER_MILLISECOND = 10;
     private static final int VALUE_SIZE = 91;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private static Path folder;
+    private static Path directory;
 
     /** @param microseconds CPU time per record */
     record Cost(double microseconds, double perSecond) {}
@@ -60,21 +60,21 @@ class StreamsThroughputIT {
         }
     }
 
-    private static double median(List<Pair> rounds, ToDoubleFunction<Pair> figure) {
-        return rounds.stream().mapToDouble(figure).sorted().skip(rounds.size() / 2).findFirst().orElseThrow();
+    private static double median(List<Pair> rounds, ToDoubleFunction<Pair> measurement) {
+        return rounds.stream().mapToDouble(measurement).sorted().skip(rounds.size() / 2).findFirst().orElseThrow();
     }
 
     @Test
-    void aRecordCostsAFractionOfWhatItDoesWithKafkaStreams() throws Exception {
-        long begun = System.nanoTime();
+    void aRecordCostsLessCpuTimeThanWithKafkaStreams() throws Exception {
+        long start = System.nanoTime();
         Map<String, List<Pair>> costs = new LinkedHashMap<>();
-        KafkaPeer kafka = KafkaPeer.format(folder.resolve("kafka"));
-        try (kafka; Millrace millrace = Millrace.start(folder.resolve("data"))) {
+        KafkaPeer kafka = KafkaPeer.format(directory.resolve("kafka"));
+        try (kafka; Millrace millrace = Millrace.start(directory.resolve("data"))) {
             kafka.startAsUsual();
             for (String bootstrap : List.of(millrace.bootstrap(), kafka.bootstrap())) {
                 fill(bootstrap, 1);
             }
-            Path plugin = PluginFile.of(Measured.class).writeTo(folder.resolve("measured-1.0.0.jar"));
+            Path plugin = PluginFile.of(Measured.class).writeTo(directory.resolve("measured-1.0.0.jar"));
             millrace.sendFile("POST", "/plugins?filename=measured-1.0.0.jar", plugin);
             for (int round = 0; round < ROUNDS; round++) {
                 for (String program : PROGRAMS) {
@@ -88,7 +88,7 @@ class StreamsThroughputIT {
                 }
             }
         }
-        System.out.printf(Locale.ROOT, "medians of %d rounds with %d records, which took %d min:%n", ROUNDS, RECORDS, Duration.ofNanos(System.nanoTime() - begun).toMinutes());
+        System.out.printf(Locale.ROOT, "medians of %d rounds with %d records, which took %d min:%n", ROUNDS, RECORDS, Duration.ofNanos(System.nanoTime() - start).toMinutes());
         costs.forEach((program, rounds) -> System.out.printf(Locale.ROOT, "%s: %.1f us; Kafka Streams %.1f us; ratio %.2f%n", program,
                 median(rounds, pair -> pair.own().microseconds()), median(rounds, pair -> pair.peer().microseconds()), median(rounds, Pair::ratio)));
         costs.forEach((program, rounds) -> assertThat(median(rounds, Pair::ratio)).as("CPU time of %s relative to Kafka Streams", program).isLessThan(1));
@@ -98,47 +98,47 @@ class StreamsThroughputIT {
         millrace.send("POST", "/jobs", "{\"name\": \"%s\", \"job\": \"Measured\", \"config\": {\"%s\": \"%s\", \"engine\": \"%s\"}}".formatted(name, Measured.PROGRAM,
                 program, ENGINE));
         try {
-            return measured(name, program, millrace.bootstrap(), ProcessHandle.of(millrace.pid()).orElseThrow());
+            return measure(name, program, millrace.bootstrap(), ProcessHandle.of(millrace.pid()).orElseThrow());
         } finally {
             millrace.send("DELETE", "/jobs/" + name, null);
         }
     }
 
     private static Cost peer(KafkaPeer kafka, String name, String program) throws Exception {
-        Process application = StreamsApplication.fork(Millrace.home(), folder, name, kafka.bootstrap(), program);
+        Process application = StreamsApplication.fork(Millrace.home(), directory, name, kafka.bootstrap(), program);
         try {
-            return measured(name, program, kafka.bootstrap(), kafka.handle(), application.toHandle());
+            return measure(name, program, kafka.bootstrap(), kafka.handle(), application.toHandle());
         } finally {
             application.destroyForcibly().waitFor();
         }
     }
 
-    static Cost measured(String group, String program, String bootstrap, ProcessHandle... processes) throws Exception {
+    static Cost measure(String group, String program, String bootstrap, ProcessHandle... processes) throws Exception {
         long all = program.equals("join") || program.equals("tables") ? 2L * RECORDS : RECORDS;
         try (Admin admin = Admin.create(ClientSettings.of(bootstrap))) {
-            long begun = await(admin, group, all / 5);
-            long processor = processorNanos(processes);
-            long clock = System.nanoTime();
-            long done = await(admin, group, all) - begun;
-            return new Cost((processorNanos(processes) - processor) / 1e3 / done, done * 1e9 / (System.nanoTime() - clock));
+            long start = await(admin, group, all / 5);
+            long startCpuNanos = cpuNanos(processes);
+            long startNanos = System.nanoTime();
+            long done = await(admin, group, all) - start;
+            return new Cost((cpuNanos(processes) - startCpuNanos) / 1e3 / done, done * 1e9 / (System.nanoTime() - startNanos));
         }
     }
 
-    private static long processorNanos(ProcessHandle... processes) {
+    private static long cpuNanos(ProcessHandle... processes) {
         return Arrays.stream(processes).mapToLong(process -> process.info().totalCpuDuration().orElseThrow().toNanos()).sum();
     }
 
     /** Waits until at least the given number of input records is committed, and returns the actual number. */
-    private static long await(Admin admin, String group, long wanted) throws ExecutionException, InterruptedException {
-        long end = System.nanoTime() + LIMIT.toNanos();
+    private static long await(Admin admin, String group, long expected) throws ExecutionException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             Map<TopicPartition, OffsetAndMetadata> offsets = admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
             long committed = Stream.of(Measured.EVENTS, Measured.OTHERS).map(topic -> offsets.get(new TopicPartition(topic, 0))).filter(offset -> offset != null)
                     .mapToLong(OffsetAndMetadata::offset).sum();
-            if (committed >= wanted) {
+            if (committed >= expected) {
                 return committed;
             }
-            assertThat(System.nanoTime()).as("%s has %d of %d records", group, committed, wanted).isLessThan(end);
+            assertThat(System.nanoTime()).as("%s has %d of %d records", group, committed, expected).isLessThan(deadline);
             Pause.aMoment();
         }
     }
@@ -161,7 +161,7 @@ class StreamsThroughputIT {
                 for (int record = 0; record < RECORDS; record++) {
                     String value = (record + padding).substring(0, VALUE_SIZE);
                     producer.send(new ProducerRecord<>(topic, 0, begin + record / PER_MILLISECOND, "%010d".formatted(random.nextInt(KEYS)), value),
-                            (_, refused) -> failure.compareAndSet(null, refused));
+                            (_, error) -> failure.compareAndSet(null, error));
                 }
             }
         }

@@ -43,28 +43,28 @@ class TableSourceIT {
     private static final int ROWS = Integer.getInteger("millrace.table.rows", 3_000);
     private static final int KILLS = Integer.getInteger("millrace.table.kills", 3);
     private static final int WRITERS = 3;
-    private static final int MORE_ROWS_UNTIL_A_KILL = 200;
+    private static final int ROWS_BETWEEN_KILLS = 200;
     private static final int ROLLED_BACK = 10;
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final TopicPartition TOPIC = new TopicPartition("db-orders", 0);
 
     private final BitSet read = new BitSet();
-    private final List<Integer> twice = new ArrayList<>();
+    private final List<Integer> duplicates = new ArrayList<>();
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
-    private volatile boolean enough;
+    private volatile boolean stopped;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void eachRowComesOnceHoweverOftenTheNodeIsKilled() throws Exception {
+    void eachRowArrivesExactlyOnceDespiteKills() throws Exception {
         long seed = Seed.get();
         System.out.println("seed " + seed);
         int port = Millrace.freePort();
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         Millrace millrace = null;
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(folder.resolve("postgres")); Connection database = connect(postgres)) {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start(directory.resolve("postgres")); Connection database = connect(postgres)) {
             execute(database, "CREATE TABLE orders (id bigserial PRIMARY KEY, what text NOT NULL)");
             execute(database, "INSERT INTO orders (what) SELECT 'there before ' || n FROM generate_series(1, " + ROWS + ") n");
             List<Thread> writers = new ArrayList<>();
@@ -74,16 +74,16 @@ class TableSourceIT {
             }
             millrace = Millrace.startOn(port, data);
             create(millrace, postgres);
-            long began = System.nanoTime();
+            long start = System.nanoTime();
             try (KafkaConsumer<String, String> consumer = reader(millrace.bootstrap())) {
                 for (int kill = 1; kill <= KILLS; kill++) {
-                    readUntil(consumer, Math.max(ROWS / (KILLS + 1) * kill, read.cardinality() + MORE_ROWS_UNTIL_A_KILL));
+                    readUntil(consumer, Math.max(ROWS / (KILLS + 1) * kill, read.cardinality() + ROWS_BETWEEN_KILLS));
                     millrace.kill();
                     millrace = Millrace.startOn(port, data);
                 }
                 readUntil(consumer, ROWS);
-                System.out.printf("%d rows in %d s with %d kills%n", read.cardinality(), Duration.ofNanos(System.nanoTime() - began).toSeconds(), KILLS);
-                enough = true;
+                System.out.printf("%d rows in %d s with %d kills%n", read.cardinality(), Duration.ofNanos(System.nanoTime() - start).toSeconds(), KILLS);
+                stopped = true;
                 for (Thread writer : writers) {
                     writer.join();
                 }
@@ -94,10 +94,10 @@ class TableSourceIT {
                 }
             }
             assertThat(failures).isEmpty();
-            assertThat(twice).as("duplicate rows").isEmpty();
+            assertThat(duplicates).as("duplicate rows").isEmpty();
             assertThat(read).as("rows that were read").isEqualTo(committed(database));
         } finally {
-            enough = true;
+            stopped = true;
             if (millrace != null) {
                 millrace.close();
             }
@@ -107,7 +107,7 @@ class TableSourceIT {
     private void write(EmbeddedPostgres postgres, Random random) {
         try (Connection connection = connect(postgres)) {
             connection.setAutoCommit(false);
-            while (!enough) {
+            while (!stopped) {
                 for (int row = random.nextInt(5); row >= 0; row--) {
                     execute(connection, "INSERT INTO orders (what) VALUES ('new')");
                     LockSupport.parkNanos(random.nextLong(Duration.ofMillis(random.nextInt(ROLLED_BACK) == 0 ? 200 : 20).toNanos()));
@@ -148,12 +148,12 @@ class TableSourceIT {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
                 int id = JSON.readTree(record.value()).path("id").asInt();
                 if (read.get(id)) {
-                    twice.add(id);
+                    duplicates.add(id);
                 }
                 read.set(id);
                 last = System.nanoTime();
             }
-            assertThat(System.nanoTime() - last).as("ns without a row, after %d of %d", read.cardinality(), rows).isLessThan(LIMIT.toNanos());
+            assertThat(System.nanoTime() - last).as("ns without a row, after %d of %d", read.cardinality(), rows).isLessThan(TIMEOUT.toNanos());
         }
     }
 

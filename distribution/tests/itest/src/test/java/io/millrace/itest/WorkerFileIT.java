@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Suite.COMPAT)
 class WorkerFileIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final String PASSWORD = "store-secret";
     private static final String ANN = "ann:ann-secret";
     private static final String HANDLER = """
@@ -84,7 +84,7 @@ class WorkerFileIT {
     @AfterEach
     void stopNodes() throws Exception {
         for (Path data : nodes) {
-            Millrace.command(LIMIT, "stop", "--data", data.toString());
+            Millrace.command(TIMEOUT, "stop", "--data", data.toString());
         }
     }
 
@@ -104,12 +104,12 @@ class WorkerFileIT {
     private Result start(String name, String settings, Map<String, String> environment) throws Exception {
         Path data = directory.resolve(name);
         nodes.add(data);
-        return Millrace.commandWith(environment, LIMIT, "start", "--background", "--data", data.toString(),
+        return Millrace.commandWith(environment, TIMEOUT, "start", "--background", "--data", data.toString(),
                 "--connect-distributed", workerFile(name, settings).toString());
     }
 
     @Test
-    void twoNodesWorkTogetherBehindHttpsAndALogin() throws Exception {
+    void twoNodesWorkTogetherWithHttpsAndBasicAuthentication() throws Exception {
         Path keys = keyStore();
         Path users = Files.writeString(directory.resolve("users"), ANN.replace(':', '='));
         Path jaas = Files.writeString(directory.resolve("jaas.conf"), "KafkaConnect { org.apache.kafka.connect.rest."
@@ -171,7 +171,7 @@ class WorkerFileIT {
     }
 
     @Test
-    void aProtectionThatCannotRunFailsTheStart() throws Exception {
+    void aRestExtensionThatCannotBeLoadedFailsTheStart() throws Exception {
         String listener = "listeners=http://127.0.0.1:" + Millrace.freePort() + "\n";
         Result unknown = start("unknown", listener + "rest.extension.classes=shop.Guard", Map.of("GROUP", "refused"));
         assertThat(unknown.exitCode()).isNotZero();
@@ -193,7 +193,7 @@ class WorkerFileIT {
                         () -> get(http, node.url() + "/status", null).body().contains("lost-configs has been deleted"));
             }
             try (Millrace node = Millrace.fork(data, start)) {
-                node.await("the loss is logged", LIMIT, () -> node.output().contains("lost-configs has been deleted"));
+                node.await("the loss is logged", TIMEOUT, () -> node.output().contains("lost-configs has been deleted"));
                 assertThat(get(http, node.url() + "/connectors", null).body()).contains(known.toString());
                 // A client of the previous node may have auto-created the topic again, without compaction.
                 admin.deleteTopics(List.of("lost-configs")).all().toCompletionStage().exceptionally(_ -> null)
@@ -204,42 +204,42 @@ class WorkerFileIT {
         }
     }
 
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + LIMIT.toNanos();
+    private static void await(String description, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.call()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(end);
+            assertThat(System.nanoTime()).as(description).isLessThan(deadline);
             Pause.aMoment();
         }
     }
 
-    private static HttpResponse<String> get(HttpClient client, String url, String login) throws Exception {
-        return login == null ? send(client, url, "Accept", "*/*")
-                : send(client, url, "Authorization", "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
+    private static HttpResponse<String> get(HttpClient client, String url, String credentials) throws Exception {
+        return credentials == null ? send(client, url, "Accept", "*/*")
+                : send(client, url, "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)));
     }
 
     private static HttpResponse<String> send(HttpClient client, String url, String header, String value)
             throws Exception {
-        return client.send(HttpRequest.newBuilder(URI.create(url)).timeout(LIMIT).header(header, value).build(),
+        return client.send(HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT).header(header, value).build(),
                 HttpResponse.BodyHandlers.ofString());
     }
 
     private Path keyStore() throws Exception {
         Path file = directory.resolve("rest.p12");
-        Result made = Result.of(LIMIT, List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+        Result created = Result.of(TIMEOUT, List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair", "-keyalg", "EC", "-dname", "CN=localhost", "-ext", "san=dns:localhost", "-keystore",
                 file.toString(), "-storepass", PASSWORD), Map.of());
-        assertThat(made.exitCode()).as(made.output()).isZero();
+        assertThat(created.exitCode()).as(created.output()).isZero();
         return file;
     }
 
-    private static HttpClient client(Path keys, boolean showsCertificate) throws Exception {
+    private static HttpClient client(Path keys, boolean sendsCertificate) throws Exception {
         KeyStore store = KeyStore.getInstance(keys.toFile(), PASSWORD.toCharArray());
-        KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
-        own.init(store, PASSWORD.toCharArray());
+        KeyManagerFactory keyManagers = KeyManagerFactory.getInstance("PKIX");
+        keyManagers.init(store, PASSWORD.toCharArray());
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(showsCertificate ? own.getKeyManagers() : null, trust.getTrustManagers(), null);
+        context.init(sendsCertificate ? keyManagers.getKeyManagers() : null, trust.getTrustManagers(), null);
         return HttpClient.newBuilder().sslContext(context).build();
     }
 

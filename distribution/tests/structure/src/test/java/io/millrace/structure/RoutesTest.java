@@ -22,16 +22,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RoutesTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
-    private static final Pattern CONNECTS = Pattern.compile("routes\\.(?:on|taking)\\(\"([A-Z]+)\", (CONNECTOR)?(?: \\+ )?(?:\"([^\"]*)\")?");
+    private static final Pattern CONNECT_ROUTE = Pattern.compile("routes\\.(?:on|taking)\\(\"([A-Z]+)\", (CONNECTOR)?(?: \\+ )?(?:\"([^\"]*)\")?");
     private static final Pattern SEGMENT = Pattern.compile("(?:case|equals\\()\\s*\"([a-z-]+)\"");
 
     @Test
-    void everyRouteOfConnectHasItsRight() throws IOException {
+    void everyConnectRouteHasAPermission() throws IOException {
         Set<String> known = RoutePermissions.all().stream().map(route -> route.method() + " " + route.path()).collect(Collectors.toSet());
         Set<String> served = new TreeSet<>();
         try (Stream<Path> files = Files.list(PROJECT.resolve("connect-bundles/runtime/src/main/java/io/millrace/connect/rest"))) {
             for (Path file : files.toList()) {
-                CONNECTS.matcher(Files.readString(file)).results().forEach(found -> served.add(found.group(1) + " " + (found.group(2) == null ? "" : "/connectors/*")
+                CONNECT_ROUTE.matcher(Files.readString(file)).results().forEach(found -> served.add(found.group(1) + " " + (found.group(2) == null ? "" : "/connectors/*")
                         + (found.group(3) == null ? "" : found.group(3))));
             }
         }
@@ -43,8 +43,8 @@ class RoutesTest {
     @CsvSource({
         "platform-core/kernel/src/main/java/io/millrace/kernel/status/PluginsResource.java, /plugins",
         "streams-bundle/engine/src/main/java/io/millrace/streams/job/JobsResource.java, /jobs"})
-    void everyPathOfOthersHasItsRight(String file, String begin) throws IOException {
-        Set<String> known = RoutePermissions.all().stream().map(RoutePermissions.Route::path).filter(path -> path.startsWith(begin)).flatMap(path -> Stream.of(path.split("/")))
+    void everyPathOfOtherResourcesHasAPermission(String file, String prefix) throws IOException {
+        Set<String> known = RoutePermissions.all().stream().map(RoutePermissions.Route::path).filter(path -> path.startsWith(prefix)).flatMap(path -> Stream.of(path.split("/")))
                 .collect(Collectors.toSet());
         Set<String> compared = SEGMENT.matcher(Files.readString(PROJECT.resolve(file))).results().map(found -> found.group(1)).collect(Collectors.toSet());
         compared.remove("mermaid");
@@ -54,7 +54,7 @@ class RoutesTest {
     @Test
     void thereAreNoOtherResources() {
         Set<String> resources = Bundle.ALL.stream()
-                .filter(type -> !type.isInterface() && type.getAllRawInterfaces().stream().anyMatch(one -> one.getName().equals("io.millrace.api.http.HttpResource")))
+                .filter(type -> !type.isInterface() && type.getAllRawInterfaces().stream().anyMatch(implemented -> implemented.getName().equals("io.millrace.api.http.HttpResource")))
                 .map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
         assertThat(resources).as("REST resources; add permissions for the routes of a new one, and list it here")
                 .containsExactly("CallersResource", "ConnectRest", "Doorkeeper", "JobsOfAllNodes", "LazyResource", "MetricsResource", "PageData", "PageFiles", "PluginsResource", "RestProxy",
@@ -62,7 +62,7 @@ class RoutesTest {
     }
 
     @Test
-    void thePageTellsTheRightsThatThereAre() {
+    void theSecurityPageListsEveryPermission() {
         Map<String, String> words = Map.of("LOOK", "`Describe`", "CONFIGURATIONS", "`DescribeConfigs`", "OPERATE", "`AlterConfigs`", "ADMINISTER", "`Alter`", "NONE", "none", "OWN", "any login");
         String page = read(PROJECT.resolve("docs/security.md"));
         assertThat(Stream.of(RoutePermissions.Permission.values()).map(Enum::name)).allSatisfy(right -> assertThat(page).contains("| " + words.get(right)));
@@ -71,8 +71,8 @@ class RoutesTest {
     private static String read(Path file) {
         try {
             return Files.readString(file);
-        } catch (IOException absent) {
-            throw new UncheckedIOException(absent);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -21,7 +21,7 @@ final class RunningNode implements AutoCloseable {
     static final Path DISTRIBUTION = Path.of("../../assembly/target/millrace");
 
     private static final Pattern READY = Pattern.compile("Millrace ready .* REST on (http://\\S+),");
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -58,7 +58,7 @@ final class RunningNode implements AutoCloseable {
     }
 
     HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).timeout(LIMIT)
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + path)).timeout(TIMEOUT)
                 .header("Content-Type", "application/json").method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
         return http.send(request, HttpResponse.BodyHandlers.ofString());
@@ -73,11 +73,11 @@ final class RunningNode implements AutoCloseable {
         return JSON.readTree(response.body());
     }
 
-    void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+    void await(String description, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.call()) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
-                throw new AssertionError("timed out waiting for " + what + ":\n" + Files.readString(output));
+                throw new AssertionError("timed out waiting for " + description + ":\n" + Files.readString(output));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }

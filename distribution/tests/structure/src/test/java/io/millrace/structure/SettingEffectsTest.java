@@ -78,7 +78,7 @@ class SettingEffectsTest {
     }
 
     @Test
-    void onlyWhatATestUsesCountsAsAMention() {
+    void onlyCodeThatATestUsesCountsAsAMention() {
         String source = """
                 class ExampleTest {
                     private static final String KEY = "in.constant";

@@ -66,12 +66,12 @@ public final class ProbeSource extends SourceConnector {
         @Override
         public void start(Map<String, String> settings) {
             config = settings;
-            note("start");
+            logCall("start");
         }
 
         @Override
         public List<SourceRecord> poll() throws InterruptedException {
-            note("poll");
+            logCall("poll");
             String mode = config.getOrDefault("mode", "");
             if (mode.equals("fail")) {
                 throw new IllegalStateException("the probe fails because of mode=fail");
@@ -79,7 +79,7 @@ public final class ProbeSource extends SourceConnector {
             try {
                 Thread.sleep(mode.equals("block") ? Long.MAX_VALUE : 10);
             } catch (InterruptedException interrupted) {
-                note("interrupted");
+                logCall("interrupted");
                 throw interrupted;
             }
             SourceRecord record = new SourceRecord(Map.of("probe", 0), Map.of("at", 0), config.get("topic"), 0,
@@ -93,12 +93,12 @@ public final class ProbeSource extends SourceConnector {
             // Nothing to release.
         }
 
-        private void note(String call) {
+        private void logCall(String call) {
             // Uses a stream, because an interrupt would close a channel.
             try (OutputStream out = new FileOutputStream(config.get("calls"), true)) {
                 out.write((call + " " + System.currentTimeMillis() + "\n").getBytes(UTF_8));
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
     }

@@ -28,31 +28,31 @@ public final class Measured implements Function<Properties, Topology> {
     public static final String OTHERS = "other-events";
     public static final String RESULTS = "results-";
 
-    private static final Serde<String> TEXT = Serdes.String();
+    private static final Serde<String> STRING = Serdes.String();
     private static final Duration WINDOW = Duration.ofSeconds(10);
 
     /** The programs by name. */
     public static final Map<String, Function<StreamsBuilder, KStream<String, String>>> PROGRAMS = Map.of(
             "map", builder -> events(builder, EVENTS).mapValues(value -> value.substring(1)).filter((_, value) -> !value.isEmpty()),
-            "count", builder -> texts(events(builder, EVENTS).groupByKey(Grouped.with(TEXT, TEXT)).count(Materialized.as("counts"))),
-            "tumbling", builder -> windows(events(builder, EVENTS).groupByKey(Grouped.with(TEXT, TEXT)).windowedBy(TimeWindows.ofSizeWithNoGrace(WINDOW))
+            "count", builder -> strings(events(builder, EVENTS).groupByKey(Grouped.with(STRING, STRING)).count(Materialized.as("counts"))),
+            "tumbling", builder -> windows(events(builder, EVENTS).groupByKey(Grouped.with(STRING, STRING)).windowedBy(TimeWindows.ofSizeWithNoGrace(WINDOW))
                     .count(Materialized.as("windows"))),
-            "sessions", builder -> windows(events(builder, EVENTS).groupByKey(Grouped.with(TEXT, TEXT))
+            "sessions", builder -> windows(events(builder, EVENTS).groupByKey(Grouped.with(STRING, STRING))
                     .windowedBy(SessionWindows.ofInactivityGapWithNoGrace(WINDOW)).count(Materialized.as("sessions"))),
             "join", builder -> events(builder, EVENTS).join(events(builder, OTHERS), (left, right) -> left.substring(0, 10) + right,
-                    JoinWindows.ofTimeDifferenceWithNoGrace(WINDOW.dividedBy(2)), StreamJoined.with(TEXT, TEXT, TEXT).withName("both").withStoreName("both")),
+                    JoinWindows.ofTimeDifferenceWithNoGrace(WINDOW.dividedBy(2)), StreamJoined.with(STRING, STRING, STRING).withName("both").withStoreName("both")),
             "tables", builder -> table(builder, EVENTS).join(table(builder, OTHERS), (left, right) -> left.substring(0, 10) + right,
-                    Materialized.with(TEXT, TEXT)).toStream());
+                    Materialized.with(STRING, STRING)).toStream());
 
     private static KStream<String, String> events(StreamsBuilder builder, String topic) {
-        return builder.stream(topic, Consumed.with(TEXT, TEXT));
+        return builder.stream(topic, Consumed.with(STRING, STRING));
     }
 
     private static KTable<String, String> table(StreamsBuilder builder, String topic) {
-        return builder.table(topic, Consumed.with(TEXT, TEXT), Materialized.as("table-" + topic));
+        return builder.table(topic, Consumed.with(STRING, STRING), Materialized.as("table-" + topic));
     }
 
-    private static KStream<String, String> texts(KTable<String, Long> counts) {
+    private static KStream<String, String> strings(KTable<String, Long> counts) {
         return counts.toStream().mapValues(count -> Long.toString(count));
     }
 
@@ -64,7 +64,7 @@ public final class Measured implements Function<Properties, Topology> {
     public Topology apply(Properties config) {
         String program = config.getProperty(PROGRAM);
         StreamsBuilder builder = new StreamsBuilder();
-        PROGRAMS.get(program).apply(builder).to(RESULTS + program, Produced.with(TEXT, TEXT));
+        PROGRAMS.get(program).apply(builder).to(RESULTS + program, Produced.with(STRING, STRING));
         return builder.build(config);
     }
 }

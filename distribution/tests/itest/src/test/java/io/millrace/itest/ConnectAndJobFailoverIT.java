@@ -44,9 +44,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(480)
 @Tag(Suite.FAULTS)
-class SharedDutiesIT {
+class ConnectAndJobFailoverIT {
 
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int NODES = 3;
     private static final int KILLS = Integer.getInteger("millrace.duties.kills", 1);
     /** Programs with several partitions: one on the platform's own engine, one on Kafka Streams itself. */
@@ -71,14 +71,14 @@ class SharedDutiesIT {
             """;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
+    private Path directory;
     private final List<Millrace> nodes = new ArrayList<>();
 
     @Test
-    void whatANodeDidGoesOnAtOthersExactlyWhereItDied() throws Exception {
-        DiaryConnectors connectors = new DiaryConnectors(folder);
-        Path plugins = Files.createDirectories(folder.resolve("plugins"));
-        for (Path plugin : List.of(connectors.jar("diary"), JobSource.compile(folder, "Digits", DIGITS))) {
+    void connectorsAndJobsFailOverExactlyOnce() throws Exception {
+        DiaryConnectors connectors = new DiaryConnectors(directory);
+        Path plugins = Files.createDirectories(directory.resolve("plugins"));
+        for (Path plugin : List.of(connectors.jar("diary"), JobSource.compile(directory, "Digits", DIGITS))) {
             Files.move(plugin, plugins.resolve(plugin.getFileName()));
         }
         PluginFile.of(WordCount.class).writeTo(plugins.resolve("words-1.0.0.jar"));
@@ -91,7 +91,7 @@ class SharedDutiesIT {
             try (Admin admin = Admin.create(ClientSettings.of(bootstrap, Map.of("metadata.max.age.ms", "500")))) {
                 admin.createTopics(Stream.of("lines", "digits", "word-counts").map(topic -> new NewTopic(topic, 1, (short) -1)).toList()).all().get();
                 admin.createTopics(SpreadEvents.topics(SPREAD, HOSTED)).all().get();
-                Millrace first = theOne("connectors", SharedDutiesIT::runsConnectors);
+                Millrace first = onlyNode("connectors", ConnectAndJobFailoverIT::runsConnectors);
                 connectors.source(first, "lines", "\"pause.ms\": \"4\",");
                 connectors.sink(first, "copy", "lines", "");
                 first.send("POST", "/jobs", "{\"name\": \"digits\", \"job\": \"last-digits\"}");
@@ -106,11 +106,11 @@ class SharedDutiesIT {
                     awaitReplicas(admin);
                     moveLeaders(admin);
                     for (int kill = 0; kill < KILLS; kill++) {
-                        killTheOne(connectors, admin, lines, digits, words);
+                        killConnectLeader(connectors, admin, lines, digits, words);
                     }
                 }
-                assertExact(connectors, bootstrap);
-                assertExact(events);
+                assertExactlyOnce(connectors, bootstrap);
+                assertExactlyOnce(events);
             }
         } finally {
             nodes.forEach(Millrace::close);
@@ -118,21 +118,21 @@ class SharedDutiesIT {
     }
 
     private Millrace start(int node, List<String> options) {
-        List<String> command = new ArrayList<>(List.of("start", "--plugins", folder.resolve("plugins").toString()));
+        List<String> command = new ArrayList<>(List.of("start", "--plugins", directory.resolve("plugins").toString()));
         command.addAll(options);
-        Millrace started = Millrace.fork(folder.resolve("node-" + node), command.toArray(String[]::new));
+        Millrace started = Millrace.fork(directory.resolve("node-" + node), command.toArray(String[]::new));
         started.await("node " + node + " to be ready", Duration.ofSeconds(60), () -> started.answers("/status"));
         return started;
     }
 
-    private void killTheOne(DiaryConnectors connectors, Admin admin, TopicTail lines, TopicTail digits, TopicTail words) throws Exception {
+    private void killConnectLeader(DiaryConnectors connectors, Admin admin, TopicTail lines, TopicTail digits, TopicTail words) throws Exception {
         awaitReplicas(admin);
-        Millrace running = theOne("connectors", SharedDutiesIT::runsConnectors);
+        Millrace running = onlyNode("connectors", ConnectAndJobFailoverIT::runsConnectors);
         int node = nodes.indexOf(running);
         long starts = connectors.starts("lines", "task");
         running.kill();
         long killed = System.nanoTime();
-        awaitAtAll("the source to start again", () -> connectors.starts("lines", "task") > starts);
+        awaitCluster("the source to start again", () -> connectors.starts("lines", "task") > starts);
         String start = connectors.diary("lines").stream().filter(line -> line.startsWith("task")).toList().getLast();
         long from = Long.parseLong(start.substring(start.lastIndexOf(' ') + 1));
         awaitBeyond(from + 1, lines, digits, words);
@@ -151,11 +151,11 @@ class SharedDutiesIT {
     /** Waits until every node reports that the jobs' tasks are spread evenly. */
     private void awaitSpread() {
         for (String job : List.of(SPREAD, HOSTED)) {
-            awaitAtAll("all nodes to have tasks of " + job, () -> {
+            awaitCluster("all nodes to have tasks of " + job, () -> {
                 for (Millrace node : nodes) {
-                    JsonNode told = node.get("/jobs/" + job);
-                    List<Integer> tasks = told.path("nodes").findValues("tasks").stream().map(JsonNode::asInt).toList();
-                    if (!tasks.equals(List.of(2, 2, 2)) || told.path("tasks").asInt() != SpreadEvents.PARTITIONS || !told.path("state").asText().equals("RUNNING")) {
+                    JsonNode status = node.get("/jobs/" + job);
+                    List<Integer> tasks = status.path("nodes").findValues("tasks").stream().map(JsonNode::asInt).toList();
+                    if (!tasks.equals(List.of(2, 2, 2)) || status.path("tasks").asInt() != SpreadEvents.PARTITIONS || !status.path("state").asText().equals("RUNNING")) {
                         return false;
                     }
                 }
@@ -164,10 +164,10 @@ class SharedDutiesIT {
         }
     }
 
-    private void assertExact(SpreadEvents events) throws Exception {
+    private void assertExactlyOnce(SpreadEvents events) throws Exception {
         for (String job : List.of(SPREAD, HOSTED)) {
-            awaitAtAll("all events to be counted by " + job, () -> events.counted(job).equals(events.sent()));
-            System.out.printf("longest gap in each partition's results, job %s: %s ms%n", job, events.silences(job));
+            awaitCluster("all events to be counted by " + job, () -> events.counted(job).equals(events.sent()));
+            System.out.printf("longest gap in each partition's results, job %s: %s ms%n", job, events.maxGaps(job));
         }
         // Every node answers, whichever one owns the key.
         for (Millrace node : nodes) {
@@ -179,7 +179,7 @@ class SharedDutiesIT {
 
     /** Waits until all nodes are in the ISR of every partition, so that another node may be killed. */
     private void awaitReplicas(Admin admin) {
-        awaitAtAll("all partitions to be on all nodes", () -> {
+        awaitCluster("all partitions to be on all nodes", () -> {
             Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
             return admin.describeTopics(topics).allTopicNames().get().values().stream().map(TopicDescription::partitions).flatMap(List::stream)
                     .allMatch(partition -> partition.isr().size() == NODES);
@@ -201,12 +201,12 @@ class SharedDutiesIT {
 
     /** @param count the number of lines that must have been written and counted by both jobs */
     private void awaitBeyond(long count, TopicTail lines, TopicTail digits, TopicTail words) {
-        awaitAtAll("more than " + count + " lines", () -> !lines.last().isEmpty() && number(lines.last()) >= count);
-        awaitAtAll("more than " + count + " lines to be counted by the platform's own engine", () -> {
+        awaitCluster("more than " + count + " lines", () -> !lines.last().isEmpty() && number(lines.last()) >= count);
+        awaitCluster("more than " + count + " lines to be counted by the platform's own engine", () -> {
             Sum sum = new Sum(count);
             return List.copyOf(digits.lines()).stream().map(TopicTail.Line::value).filter(sum).findFirst().isPresent();
         });
-        awaitAtAll("more than " + count + " lines to be counted by Kafka Streams",
+        awaitCluster("more than " + count + " lines to be counted by Kafka Streams",
                 () -> List.copyOf(words.lines()).stream().anyMatch(line -> Long.parseLong(line.value()) > count + 1));
     }
 
@@ -218,16 +218,16 @@ class SharedDutiesIT {
     private static final class Sum implements Predicate<String> {
 
         private final Map<String, Long> counts = new HashMap<>();
-        private final long beyond;
+        private final long threshold;
 
-        Sum(long beyond) {
-            this.beyond = beyond;
+        Sum(long threshold) {
+            this.threshold = threshold;
         }
 
         @Override
         public boolean test(String digit) {
             counts.put(digit.substring(0, 1), Long.parseLong(digit.substring(2)));
-            return total() > beyond;
+            return total() > threshold;
         }
 
         long total() {
@@ -240,10 +240,10 @@ class SharedDutiesIT {
         return (found.atNanos() - nanos) / 1_000_000;
     }
 
-    private void assertExact(DiaryConnectors connectors, String bootstrap) throws Exception {
-        Millrace running = theOne("connectors", SharedDutiesIT::runsConnectors);
+    private void assertExactlyOnce(DiaryConnectors connectors, String bootstrap) throws Exception {
+        Millrace running = onlyNode("connectors", ConnectAndJobFailoverIT::runsConnectors);
         running.send("PUT", "/connectors/lines/stop", null);
-        awaitAtAll("the source to stop", () -> running.get("/connectors/lines/status").at("/connector/state").asText().equals("STOPPED"));
+        awaitCluster("the source to stop", () -> running.get("/connectors/lines/status").at("/connector/state").asText().equals("STOPPED"));
         List<String> lines = TopicTail.committed(bootstrap, "lines");
         assertThat(lines).isEqualTo(IntStream.range(0, lines.size()).mapToObj(number -> "0:" + number).toList());
 
@@ -252,7 +252,7 @@ class SharedDutiesIT {
             counts.forEach(sum::test);
             return sum.total();
         }, "word-counts", counts -> counts.stream().mapToLong(Long::parseLong).max().orElse(0) - 1);
-        totals.forEach((topic, total) -> awaitAtAll("all " + lines.size() + " lines to be counted in " + topic,
+        totals.forEach((topic, total) -> awaitCluster("all " + lines.size() + " lines to be counted in " + topic,
                 () -> total.applyAsLong(TopicTail.committed(bootstrap, topic)) >= lines.size()));
         // A repeated or decreasing count means that a record was not counted exactly once.
         Map<Character, List<Long>> digits = TopicTail.committed(bootstrap, "digits").stream().collect(Collectors.groupingBy(digit -> digit.charAt(0),
@@ -264,25 +264,25 @@ class SharedDutiesIT {
         assertThat(words.stream().filter(count -> count > 1).toList()).isSorted().doesNotHaveDuplicates().endsWith(lines.size() + 1L);
         assertThat(words.stream().filter(count -> count == 1).count()).isBetween(lines.size() - 1L, (long) lines.size());
         Set<String> delivered = new HashSet<>();
-        awaitAtAll("the sink to have all lines", () -> {
+        awaitCluster("the sink to have all lines", () -> {
             connectors.diary("copy").stream().map(line -> line.substring(line.lastIndexOf(' ') + 1)).forEach(delivered::add);
             return delivered.containsAll(lines);
         });
     }
 
     /** Waits until exactly one node matches, and returns it. */
-    private Millrace theOne(String what, Predicate<JsonNode> does) {
-        List<Millrace> doing = new ArrayList<>();
-        awaitAtAll("one node to run " + what, () -> {
-            doing.clear();
+    private Millrace onlyNode(String description, Predicate<JsonNode> predicate) {
+        List<Millrace> matching = new ArrayList<>();
+        awaitCluster("one node to run " + description, () -> {
+            matching.clear();
             for (Millrace node : nodes) {
-                if (node.alive() && does.test(node.get("/status").path("health"))) {
-                    doing.add(node);
+                if (node.alive() && predicate.test(node.get("/status").path("health"))) {
+                    matching.add(node);
                 }
             }
-            return doing.size() == 1;
+            return matching.size() == 1;
         });
-        return doing.getFirst();
+        return matching.getFirst();
     }
 
     /** A node that runs the Connect runtime reports no health entry for it. */
@@ -295,22 +295,22 @@ class SharedDutiesIT {
     }
 
     /** Waits for the condition, and tolerates nodes that are down. */
-    private void awaitAtAll(String what, Condition condition) {
-        long end = System.nanoTime() + LIMIT.toNanos();
-        Exception last = null;
+    private void awaitCluster(String description, Condition condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        Exception lastError = null;
         while (true) {
             try {
                 if (condition.isMet()) {
                     return;
                 }
             } catch (IOException | java.util.concurrent.ExecutionException e) {
-                last = e;
+                lastError = e;
             } catch (Exception e) {
-                throw new AssertionError("while waiting for " + what, e);
+                throw new AssertionError("while waiting for " + description, e);
             }
-            if (System.nanoTime() > end) {
+            if (System.nanoTime() > deadline) {
                 String outputs = nodes.stream().map(Millrace::output).collect(Collectors.joining("\n\n"));
-                throw new AssertionError("waited " + LIMIT + " for " + what + ":\n" + outputs, last);
+                throw new AssertionError("waited " + TIMEOUT + " for " + description + ":\n" + outputs, lastError);
             }
             Pause.aMoment();
         }
