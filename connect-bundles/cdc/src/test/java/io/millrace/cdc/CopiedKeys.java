@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** The keys of a table's copy that is made from a capture's records, as a sink makes it. */
+/** The keys that a sink's copy of a table would have after applying the captured records. */
 final class CopiedKeys {
 
     private final Capture capture;
@@ -19,7 +19,7 @@ final class CopiedKeys {
         this.topic = topic;
     }
 
-    /** Until the copy has these and no others. */
+    /** Applies records until the copy has exactly these keys. */
     void await(int... expected) throws InterruptedException {
         Set<Integer> wanted = Arrays.stream(expected).boxed().collect(Collectors.toSet());
         while (!keys.equals(wanted)) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Changes that are read when the server's catalogue tells of other columns than they have. */
+/** Changes that are read after their table's columns have changed in the catalog. */
 @ExtendWith(Server.class)
 class FormerColumnsIT {
 

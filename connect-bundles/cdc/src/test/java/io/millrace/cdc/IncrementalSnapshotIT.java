@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Rows that are asked for while their table is altered, or the connection is lost. */
+/** Incremental snapshots during which the table is altered or the connection is lost. */
 @ExtendWith(Server.class)
 @Tag(Suite.FAULTS)
 class IncrementalSnapshotIT {
 
     private static final int ROWS = 100;
-    /** What it reads while nobody polls is far less than a table. */
+    /** Keeps the task's read-ahead far smaller than a table. */
     private static final Map<String, String> SHORT_STEPS = Map.of("max.batch.size", "5", "max.queue.size", "10", "incremental.snapshot.chunk.size", "20");
 
     @Test
@@ -74,12 +74,12 @@ class IncrementalSnapshotIT {
         }
     }
 
-    /** A capture that has sent the rows of a new table, and was asked to send them again. */
+    /** Returns a connector that has completed the initial snapshot of a new table, and was signalled to repeat it. */
     private static Capture asked(String table, String columns) throws Exception {
         Server.run("CREATE TABLE " + table + " (id int PRIMARY KEY, " + columns + ")", "INSERT INTO " + table + " SELECT generate_series(2, " + ROWS + ")");
         Capture capture = Capture.of(table, "public." + table).with(SHORT_STEPS).start();
         capture.take(table + ".public." + table, ROWS - 1);
-        // Nothing can be asked for before changes are read.
+        // Signals are accepted only once streaming has started.
         Server.run("INSERT INTO " + table + " VALUES (1)");
         capture.take(table + ".public." + table, 1);
         capture.signal(Map.of());

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tables of PostgreSQL whose log differs from their rows: the records are right all the same, or the capture says so. */
+/** PostgreSQL tables whose WAL differs from their rows: the records are still correct, or the connector warns. */
 @ExtendWith(Server.class)
 @Tag(Suite.COMPAT)
 class LogGapsIT {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rows with large values whose keys are changed: the server's log lacks the values, and the table may be another one when they are looked up. */
+/** Key updates of rows with TOAST values: the WAL omits the values, and the table may change before the lookup. */
 @ExtendWith(Server.class)
 class MovedRowsIT {
 
@@ -50,7 +50,7 @@ class MovedRowsIT {
         Server.run("CREATE TABLE moved_gone (id int PRIMARY KEY, large text)", "INSERT INTO moved_gone VALUES (1, " + LARGE + ")", "CREATE TABLE moved_stays (id int PRIMARY KEY)");
         try (Capture capture = Capture.of("dropped", "public.moved_gone,public.moved_stays").start()) {
             capture.take("dropped.public.moved_gone", 1);
-            // So the stream knows the table's key.
+            // Lets the stream learn the table's key.
             Server.run("UPDATE moved_gone SET id = 2");
             capture.take("dropped.public.moved_gone", 3);
             Server.run("DO $$ BEGIN UPDATE moved_gone SET id = 3; DROP TABLE moved_gone; INSERT INTO moved_stays VALUES (5); END $$");
@@ -80,7 +80,7 @@ class MovedRowsIT {
         }
     }
 
-    /** A commit is in the log before queries see it: for a moment, or for as long as it waits for a standby. */
+    /** A commit is in the WAL before queries see it: briefly, or for as long as it waits for a standby. */
     @Test
     void aRowIsLookedUpWhenItsTransactionCanBeSeen() throws Exception {
         Server.run("CREATE TABLE moved_early (id int PRIMARY KEY, large text)", "INSERT INTO moved_early VALUES (1, " + LARGE + ")");
@@ -90,10 +90,10 @@ class MovedRowsIT {
             try {
                 Server.run("ALTER SYSTEM SET synchronous_standby_names = 'away'", "SELECT pg_reload_conf()");
                 Server.await("the setting", () -> Server.has("SELECT 1 WHERE current_setting('synchronous_standby_names') = 'away'"));
-                // It is the checkpointer that tells sessions to wait.
+                // The checkpointer activates the setting for other sessions.
                 Server.run("CHECKPOINT");
                 var _ = application.submit(() -> Server.column("UPDATE moved_early SET id = 2 RETURNING id"));
-                Server.await("a look of the capture's", () -> Server.has("SELECT 1 FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND query ~ 'txid_visible|moved_early\" WHERE'"));
+                Server.await("the connector's lookup", () -> Server.has("SELECT 1 FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND query ~ 'txid_visible|moved_early\" WHERE'"));
             } finally {
                 Server.run("ALTER SYSTEM RESET synchronous_standby_names", "SELECT pg_reload_conf()");
             }

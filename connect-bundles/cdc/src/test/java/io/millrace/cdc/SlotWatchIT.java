@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a capture tells of the server, and what is looked after while it runs and while it does not. */
+/** The connector's description of its effects on the server, and the slot monitor with and without a running task. */
 @ExtendWith(Server.class)
 @Tag(Suite.FAULTS)
 class SlotWatchIT {
@@ -35,7 +35,7 @@ class SlotWatchIT {
             capture.stop();
             Server.run("INSERT INTO much SELECT repeat('x', 1000) FROM generate_series(1, 3000)", "INSERT INTO full_disk VALUES (2)");
             try (SlotWatch _ = SlotWatch.start(capture.debezium(), OFTEN)) {
-                Server.await("the slot is gone", () -> slots("full_disk").isEmpty());
+                Server.await("the slot to be dropped", () -> slots("full_disk").isEmpty());
             }
             assertThat(capture.start().take("full_disk.public.full_disk", 2)).hasSize(2);
         }
@@ -75,7 +75,7 @@ class SlotWatchIT {
         Server.run("CREATE TABLE asked (id int PRIMARY KEY)", "INSERT INTO asked SELECT generate_series(1, 20)");
         try (Capture capture = Capture.of("asked", "public.asked").start()) {
             capture.take("asked.public.asked", 20);
-            // Nothing can be asked for before changes are read.
+            // Signals are accepted only once streaming has started.
             Server.run("INSERT INTO asked VALUES (21)");
             capture.take("asked.public.asked", 1);
             capture.signal(Map.of("data", Map.of("data-collections", List.of("asked"))));
@@ -87,7 +87,7 @@ class SlotWatchIT {
     @Test
     void changesOfBeforeATableWasChangedKeepTheirColumnsWhileItsRowsAreAskedFor() throws Exception {
         Server.run("CREATE TABLE lagging (id int PRIMARY KEY, gone text, kept text)");
-        // What it takes in while nobody polls is far less than what is written.
+        // Keeps the task's read-ahead far smaller than the data that is written.
         Map<String, String> settings = Map.of(CaptureConfig.TABLES, "public.lagging", "max.batch.size", "10", "max.queue.size", "20");
         try (Capture capture = new Capture("lagging", settings).start()) {
             Server.run("INSERT INTO lagging VALUES (0, 'gone', 'kept')");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Captures of a server that takes no changes: what they need is made on its primary. */
+/** CDC from a read-only standby. The objects that the connector needs are created on the primary. */
 @ExtendWith(Server.class)
 @Tag(Suite.FAULTS)
 class StandbyIT {
@@ -41,7 +41,7 @@ class StandbyIT {
         }
     }
 
-    /** A standby can make a slot only when its primary tells of the transactions that are running. */
+    /** A standby can create a slot only after its primary has logged the running transactions. */
     private static void start(Capture capture) throws Exception {
         Thread starter = Thread.ofPlatform().start(capture::start);
         do {

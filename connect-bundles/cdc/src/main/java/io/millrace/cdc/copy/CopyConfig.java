@@ -22,7 +22,7 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
-/** A copy's connector configuration. No message repeats a URL, because it may hold a password. */
+/** A copy's connector configuration. Error messages omit URLs, because they may contain a password. */
 record CopyConfig(String name, CopySettings settings, long retentionMs) {
 
     static final String SOURCE = "source";
@@ -30,22 +30,22 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
     static final ConfigDef DEFINITION = new ConfigDef()
             .define(SOURCE, Type.PASSWORD, Importance.HIGH, "The database to copy: postgresql://, mariadb:// or mysql://user:password@host:port/database.")
             .define("target", Type.PASSWORD, Importance.HIGH, "The database that receives the copy, in the same form.")
-            .define("tables", Type.LIST, "", Importance.MEDIUM, "The tables to copy, as name or schema.name, where * stands for any text. All by default.")
-            .define("exclude.tables", Type.LIST, "", Importance.MEDIUM, "Tables to leave out, in the same form.")
+            .define("tables", Type.LIST, "", Importance.MEDIUM, "The tables to copy, as name or schema.name, where * is a wildcard. All by default.")
+            .define("exclude.tables", Type.LIST, "", Importance.MEDIUM, "Tables to exclude, in the same form.")
             .define("rename", Type.LIST, "", Importance.MEDIUM, "Names in the target: table=name, table=schema.name or schema.*=schema.*.")
-            .define("exclude.columns", Type.LIST, "", Importance.MEDIUM, "Columns to leave out: table.column.")
+            .define("exclude.columns", Type.LIST, "", Importance.MEDIUM, "Columns to exclude: table.column.")
             .define("mask.columns", Type.LIST, "", Importance.MEDIUM, "Columns whose values are replaced: table.column=null, =redact or =hash.")
-            .define("mask.secret", Type.PASSWORD, "", Importance.MEDIUM, "The HMAC key of the mask hash.")
+            .define("mask.secret", Type.PASSWORD, "", Importance.MEDIUM, "The HMAC key for columns masked with hash.")
             .define("on.drop", Type.STRING, "keep", ConfigDef.ValidString.in("keep", "drop"), Importance.MEDIUM,
                     "Whether the target keeps the data of dropped tables and columns in archive tables.")
             .define("on.invalid.value", Type.STRING, "reject", ConfigDef.ValidString.in("reject", "replace"), Importance.LOW,
                     "For dates and NUL characters that the target cannot store: reject the row, or write NULL and remove the characters.")
-            .define("replace", Type.BOOLEAN, false, Importance.LOW, "Whether tables that the target already has are replaced; on.drop applies to their rows.")
+            .define("replace", Type.BOOLEAN, false, Importance.LOW, "Whether to replace tables that already exist in the target; on.drop applies to their rows.")
             .define("set.replica.identity", Type.BOOLEAN, false, Importance.LOW,
                     "Whether tables of a PostgreSQL source that have no usable key are altered to REPLICA IDENTITY FULL.")
-            .define("snapshot.threads", Type.INT, 2, ConfigDef.Range.between(1, 16), Importance.LOW, "How many tables are read at once.")
+            .define("snapshot.threads", Type.INT, 2, ConfigDef.Range.between(1, 16), Importance.LOW, "The number of tables that are copied in parallel.")
             .define("retention.ms", Type.LONG, Duration.ofDays(7).toMillis(), ConfigDef.Range.atLeast(1_000), Importance.LOW,
-                    "How long the topic keeps changes. A target that falls further behind gets new snapshots.");
+                    "The retention time of the copy's topic. A target that falls further behind gets new snapshots.");
 
     private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
     /** The runtime's settings that a copy depends on. */
@@ -57,7 +57,7 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
     static CopyConfig of(Map<String, String> given) {
         String name = given.getOrDefault("name", "");
         if (!NAME.matcher(name).matches()) {
-            throw new ConfigException("a copy's name has 1 to 100 letters, digits, - and _, and starts with a letter or digit");
+            throw new ConfigException("a copy's name must have 1 to 100 letters, digits, - or _, and start with a letter or digit");
         }
         given.forEach((key, value) -> {
             if (FIXED.containsKey(key) ? !FIXED.get(key).equals(value) : !DEFINITION.names().contains(key) && !RUNTIME.contains(key) && !key.startsWith("header.converter")) {
@@ -110,7 +110,7 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
             }
             Mask.Kind kind = Mask.Kind.valueOf(entry.substring(entry.lastIndexOf('=') + 1).toUpperCase(Locale.ROOT));
             if (kind == Mask.Kind.HASH && secret.isEmpty()) {
-                throw new ConfigException("the mask hash needs mask.secret: without a secret anyone can find a value by trying candidates");
+                throw new ConfigException("masking with hash requires mask.secret, because unkeyed hashes can be reversed by guessing; set mask.secret");
             }
             rules.add(columnRule("mask.columns", entry.substring(0, entry.lastIndexOf('=')), new Mask(kind, secret)));
         }

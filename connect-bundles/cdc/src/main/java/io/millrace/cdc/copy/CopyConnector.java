@@ -79,7 +79,7 @@ public final class CopyConnector extends SourceConnector {
         return new Config(List.copyOf(values.values()));
     }
 
-    /** What {@link #validate} finds, with the warnings and the tables. */
+    /** Runs the checks of {@link #validate}, and also returns the warnings and the tables. */
     public Map<String, Object> connectorCheck(Map<String, String> given) {
         try {
             Preflight found = Preflight.of(CopyConfig.of(given).settings());
@@ -106,13 +106,13 @@ public final class CopyConnector extends SourceConnector {
                 .start(String.valueOf(signal.get("type")));
     }
 
-    /** Removes the slot, the publication, the topic and the copy's state. The copied tables stay. */
+    /** Removes the slot, the publication, the topic and the copy's state. The copied tables remain. */
     public boolean connectorDeleted(Map<String, String> given) {
         connectorCleanUp(given);
         return true;
     }
 
-    /** @return under {@code warnings}, what could not be removed */
+    /** @return a map whose {@code warnings} list the objects that could not be removed */
     public Map<String, Object> connectorCleanUp(Map<String, String> given) {
         CopyConfig config = CopyConfig.of(given);
         CopySettings settings = config.settings();
@@ -122,7 +122,7 @@ public final class CopyConnector extends SourceConnector {
                 source.removeLog();
             } catch (SQLException e) {
                 if (settings.source() instanceof PostgresDatabase) {
-                    warnings.add("unless the copy was cut over, the source still has its slot, which keeps the WAL (" + Sql.reason(e)
+                    warnings.add("unless the copy was cut over, the source still has its slot, which retains WAL (" + Sql.reason(e)
                             + "); run SELECT pg_drop_replication_slot('" + settings.id() + "'); DROP PUBLICATION " + settings.id());
                 }
             }
@@ -138,7 +138,7 @@ public final class CopyConnector extends SourceConnector {
         } finally {
             Drivers.deregister();
         }
-        warnings.forEach(warning -> LOG.warn("copy {} is deleted, but {}", config.name(), warning));
+        warnings.forEach(warning -> LOG.warn("copy {} was deleted, but {}", config.name(), warning));
         return Map.of("warnings", warnings);
     }
 

@@ -12,7 +12,7 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
-/** One of a copy's two tasks. They are separate so that a target that is down does not keep the source from discarding its log. */
+/** One of a copy's two tasks. They are separate so that the source can discard its log while the target is down. */
 public final class CopyTask extends SourceTask {
 
     static final String READER = "reader";
@@ -26,10 +26,10 @@ public final class CopyTask extends SourceTask {
 
         default void committed(SourceRecord written) {}
 
-        /** Makes a running poll end soon. */
+        /** Makes a running poll return soon. */
         void abort();
 
-        /** The next poll starts again from what is committed. */
+        /** Closes the connections. The next poll resumes from the committed state. */
         void disconnect();
     }
 

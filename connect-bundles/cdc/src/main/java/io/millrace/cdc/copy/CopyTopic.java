@@ -42,7 +42,7 @@ final class CopyTopic implements FrameSource, AutoCloseable {
 
     CopyTopic(CopyConfig config) {
         Map<String, Object> settings = clientSettings(config);
-        // A gap that "earliest" jumps over shows in the frames' sequence numbers.
+        // If "earliest" skips deleted records, the frames' sequence numbers reveal the gap.
         settings.putAll(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest", "allow.auto.create.topics", false,
                 "max.partition.fetch.bytes", 8 << 20, "max.poll.records", 5_000, "fetch.max.wait.ms", 100));
         partition = new TopicPartition(config.topic(), 0);
@@ -95,7 +95,7 @@ final class CopyTopic implements FrameSource, AutoCloseable {
                 }
             } catch (IllegalArgumentException e) {
                 throw new ConnectException("record " + next.offset() + " of topic " + partition.topic() + " was not written by this version of the copy (" + e.getMessage()
-                        + "); delete the topic, and all tables get a new snapshot", e);
+                        + "); delete the topic to take a new snapshot of all tables", e);
             }
         }
         return null;

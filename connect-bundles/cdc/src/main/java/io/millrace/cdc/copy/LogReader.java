@@ -24,7 +24,7 @@ final class LogReader implements CopyTask.Role {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
     private static final long PROGRESS_NANOS = Duration.ofMillis(200).toNanos();
-    /** A frame that follows a gap in the topic is what reveals the gap. */
+    /** Empty frames are sent periodically, because a gap in the topic is only detected at the next frame. */
     private static final long HEARTBEAT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final CopyConfig config;
@@ -74,7 +74,7 @@ final class LogReader implements CopyTask.Role {
             log.acknowledge(durable);
             acknowledged = durable;
         }
-        // An empty poll that returns at once makes the runtime pause.
+        // The runtime backs off after an empty poll that returns immediately.
         long start = System.nanoTime();
         do {
             log.read(frame);
@@ -90,8 +90,8 @@ final class LogReader implements CopyTask.Role {
         String identity = source.identity();
         if (!identity.equals(server) || !source.canResume(position)) {
             if (!server.isEmpty()) {
-                LOG.warn("copy {}: {}; all tables get a new snapshot", config.name(),
-                        identity.equals(server) ? "the source no longer has its log from the stored position" : "the source is another server now");
+                LOG.warn("copy {}: {}; taking a new snapshot of all tables", config.name(),
+                        identity.equals(server) ? "the source no longer has its log from the stored position" : "the source is now a different server");
             }
             position = source.startLog();
             server = identity;

@@ -24,7 +24,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 
-/** What the two tasks of a copy share in this process, and what the status shows of them. Thread-safe. */
+/** The state that a copy's two tasks share in this process, and that its status reports. Thread-safe. */
 final class RunningCopy implements HealthCheck {
 
     private static final Map<String, RunningCopy> RUNNING = new HashMap<>();
@@ -78,7 +78,7 @@ final class RunningCopy implements HealthCheck {
         }
     }
 
-    /** @param error null if the task works */
+    /** @param error null if the task is healthy */
     void report(String task, String error) {
         taskErrors.compute(task, (_, _) -> error);
     }
@@ -98,10 +98,10 @@ final class RunningCopy implements HealthCheck {
 
     synchronized Map<String, Object> start(String type) {
         if (!Set.of("verify", "repair", "cutover").contains(type)) {
-            throw new ConfigException("a copy's signal has the type verify, repair or cutover");
+            throw new ConfigException("unknown signal type; use verify, repair or cutover");
         }
         if (operation != null && operation.get("state").equals("running")) {
-            throw new ConnectException("copy " + name + " is busy with a " + operation.get("type") + "; wait for it");
+            throw new ConnectException("copy " + name + " is busy with a " + operation.get("type") + "; wait for it to finish");
         }
         Applier current = applier;
         if (current == null || !taskErrors.isEmpty()) {

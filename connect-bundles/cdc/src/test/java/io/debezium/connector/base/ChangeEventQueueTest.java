@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A queue that waits in vain does so for ten minutes. */
+/** The poll interval is ten minutes, so a missed wake-up fails the test with a timeout. */
 @Timeout(30)
 @Tag(Suite.SEEDED)
 class ChangeEventQueueTest {

@@ -15,7 +15,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
-/** A capture whose runtime the test plays: it stores positions with the records, starts a task again that has failed, and keeps a copy of the table. */
+/** Acts as the runtime for a task: stores offsets with the records, restarts it on failure and copies the table. */
 final class BinlogCapture {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -55,12 +55,12 @@ final class BinlogCapture {
         task.stop();
     }
 
-    /** Notes by their rows' numbers, as a sink would have them now. */
+    /** Returns the {@code note} column by row id, as a sink would have it now. */
     Map<Integer, String> copy() {
         return copy;
     }
 
-    /** Records of rows that came since the last call, at least this many. */
+    /** Returns the row records received since the last call, waiting for at least this many. */
     List<SourceRecord> take(int count) throws InterruptedException {
         runUntil(() -> records.size() >= count);
         List<SourceRecord> taken = List.copyOf(records);
@@ -72,7 +72,7 @@ final class BinlogCapture {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (!done.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new AssertionError("not within " + LIMIT + "; copy: " + copy);
+                throw new AssertionError("timed out after " + LIMIT + "; copy: " + copy);
             }
             try {
                 List<SourceRecord> polled = task.poll();

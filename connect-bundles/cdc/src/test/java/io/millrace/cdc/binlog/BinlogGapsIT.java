@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a MariaDB's log lacks or has in excess: the copy is right all the same, or the capture says so. */
+/** Changes that MariaDB's binlog omits or adds: the copy is still correct, or the connector warns. */
 @Tag(Suite.COMPAT)
 class BinlogGapsIT {
 
@@ -113,7 +113,7 @@ class BinlogGapsIT {
         capture.take(2);
     }
 
-    /** For a user without RELOAD. */
+    /** Returns settings for a user without the RELOAD privilege. */
     private static Map<String, String> settings(String table) {
         return new HashMap<>(Map.of("name", table, "topic.prefix", table, BinlogConfig.URL, server.url("reader", "shop"), BinlogConfig.TABLES, table, "snapshot.locking.mode", "none",
                 "schema.history.internal", "io.debezium.storage.file.history.FileSchemaHistory", "schema.history.internal.file.filename", folder.resolve(table + ".history").toString()));

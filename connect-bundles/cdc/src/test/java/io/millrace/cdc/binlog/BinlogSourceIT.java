@@ -68,7 +68,7 @@ class BinlogSourceIT {
         capture.stop();
     }
 
-    /** A table that is changed between the readings as well, and a connection that is lost in the second one. */
+    /** The table is also altered between the two snapshots, and the connection is lost during the second. */
     @ParameterizedTest
     @ValueSource(strings = {"include.schema.changes=true,snapshot.include.collection.list=shop.halved.*", "snapshot.mode=always"})
     void rowsThatAreDeletedWhileTheFirstReadingIsInterruptedAreToldOf(String options) throws Exception {
@@ -92,7 +92,7 @@ class BinlogSourceIT {
         capture.stop();
     }
 
-    /** @return one that has told of two rows of twenty */
+    /** Returns a connector that was stopped after two of twenty snapshot rows. */
     private static BinlogCapture interrupted(String table, String options) throws Exception {
         server.run("CREATE TABLE shop." + table + " (id int PRIMARY KEY, note text)", "INSERT INTO shop." + table + " SELECT seq, 'old' FROM shop.seq_1_to_20");
         Map<String, String> settings = settings("reader", table);
@@ -104,13 +104,13 @@ class BinlogSourceIT {
         return capture;
     }
 
-    /** Debezium's own thread for signals would send some rows of one table as those of the other. The last ones are asked for while nobody writes. */
+    /** Debezium's signal thread would emit rows of one table as rows of the other. The last request has no writers. */
     @Test
     void rowsThatAreAskedForWhileOthersWriteAreThoseOfTheirTables() throws Exception {
         server.run("CREATE TABLE shop.beside (id int AUTO_INCREMENT PRIMARY KEY)", "CREATE TABLE shop.evens (id int PRIMARY KEY, note text)", "CREATE TABLE shop.odds LIKE shop.evens",
                 "INSERT INTO shop.evens SELECT 2 * seq, '' FROM shop.seq_1_to_100", "INSERT INTO shop.odds SELECT 2 * seq + 1, '' FROM shop.seq_1_to_100");
         Map<String, String> settings = settings("reader", "mixed");
-        // The server says every few minutes that it is there, unless it is asked to do so more often.
+        // The server sends a heartbeat only every few minutes, unless the connector asks for more.
         settings.putAll(Map.of(BinlogConfig.TABLES, "evens,odds", "incremental.snapshot.chunk.size", "10", "connect.keep.alive.interval.ms", "600000"));
         BinlogCapture capture = new BinlogCapture(settings).start();
         capture.take(200);

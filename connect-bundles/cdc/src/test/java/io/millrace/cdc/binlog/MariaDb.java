@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A MariaDB from the machine's packages, with a data folder and a port of its own. */
+/** A MariaDB server from the machine's packages, with its own data directory and port. */
 final class MariaDb implements AutoCloseable {
 
     private static final Path SERVER = Path.of("/usr/sbin/mariadbd");
@@ -29,7 +29,7 @@ final class MariaDb implements AutoCloseable {
     }
 
     static MariaDb start(Path folder) throws IOException, InterruptedException, SQLException {
-        // The end of a PostgreSQL capture takes all drivers of its class loader out of the list, and a test's class path has one loader for all.
+        // Stopping a PostgreSQL connector deregisters all drivers of its class loader, and tests share one loader.
         DriverManager.registerDriver(new org.mariadb.jdbc.Driver());
         assumeTrue(Files.isExecutable(SERVER), "MariaDB is not installed (Debian's package mariadb-server)");
         Path data = folder.resolve("mariadb");
@@ -43,7 +43,7 @@ final class MariaDb implements AutoCloseable {
         while (!server.answers()) {
             if (System.nanoTime() > end || !process.isAlive()) {
                 process.destroyForcibly();
-                throw new AssertionError("MariaDB does not start: " + Files.readString(folder.resolve("mariadb.log")));
+                throw new AssertionError("MariaDB did not start: " + Files.readString(folder.resolve("mariadb.log")));
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }

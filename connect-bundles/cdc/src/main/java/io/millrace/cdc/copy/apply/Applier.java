@@ -34,7 +34,7 @@ public final class Applier implements AutoCloseable {
     private static final long FLUSH_BYTES = 4 << 20;
     private static final long COMMIT_NANOS = Duration.ofMillis(500).toNanos();
     private static final long MAINTAIN_NANOS = Duration.ofMillis(200).toNanos();
-    /** Progress without changes is saved this seldom. */
+    /** The interval at which progress is saved when there are no changes. */
     private static final long IDLE_SAVE_NANOS = Duration.ofSeconds(10).toNanos();
     private static final Duration STALLED = Duration.ofSeconds(60);
 
@@ -153,8 +153,8 @@ public final class Applier implements AutoCloseable {
 
     private void restart(Cursor next) throws SQLException {
         if (cursor.generation() > 0) {
-            LOG.warn("copy {}: {}; all tables get a new snapshot", settings.id(),
-                    next.epoch() == cursor.epoch() ? "the topic no longer has changes that the target needs" : "the source's log could not be continued");
+            LOG.warn("copy {}: {}; taking a new snapshot of all tables", settings.id(),
+                    next.epoch() == cursor.epoch() ? "the topic no longer has changes that the target needs" : "the source's log could not be resumed");
         }
         cursor = next;
         for (TableCopy table : tables.values()) {
@@ -162,7 +162,7 @@ public final class Applier implements AutoCloseable {
             table.chosenAt = 0;
         }
         if (barrier != null) {
-            barrier.cancel("the copy has lost changes and takes new snapshots; try again");
+            barrier.cancel("the copy has lost changes and is taking new snapshots; retry later");
             barrier = null;
             barrierPosition = Long.MAX_VALUE;
         }
@@ -219,7 +219,7 @@ public final class Applier implements AutoCloseable {
         watch.lag(cursor.reached());
     }
 
-    /** Goes back in the topic to where the tables that come from a job left off. All other tables skip what they have. */
+    /** Seeks back to where the tables of finished jobs must resume. Other tables skip the changes they already have. */
     private void rewind() {
         Cursor earliest = cursor;
         for (TableCopy table : tables.values()) {
@@ -282,7 +282,7 @@ public final class Applier implements AutoCloseable {
         return next;
     }
 
-    /** Completes when the tables are waiting for their snapshots. A table that has failed is tried again at once. */
+    /** Completes when the tables are queued for snapshots. A failed table is retried immediately. */
     CompletableFuture<Void> requestSnapshots(Set<String> tableIds) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         requests.add(() -> {
@@ -346,14 +346,14 @@ public final class Applier implements AutoCloseable {
         return view.tables().stream().map(table -> table.toJson(phase != Phase.COPYING)).toList();
     }
 
-    /** What is wrong with the copy as a whole. */
+    /** Returns the problems that affect the copy as a whole. */
     public List<String> problems() {
         boolean stalled = lag().compareTo(STALLED) > 0 && System.nanoTime() - lastFrameNanos > STALLED.toNanos();
         return phase != Phase.COPYING ? List.of() : Stream.of(watch.error(), view.attachError(), stalled ? "no progress for " + lag().toSeconds()
-                + " s although the source has changed; look for locks and long transactions on both servers" : null).filter(Objects::nonNull).toList();
+                + " s although the source has changed; check both servers for locks and long transactions" : null).filter(Objects::nonNull).toList();
     }
 
-    /** How many tables have failed or have rejected rows. */
+    /** Returns the number of tables that have failed or have rejected rows. */
     public long incompleteTables() {
         return phase != Phase.COPYING ? 0 : view.tables().stream().filter(table -> table.error() != null).count();
     }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Stops the applier at an exact position of the source's log, so that another thread can look at the target there. */
+/** Pauses the applier at an exact position of the source's log, so that another thread can read the target there. */
 final class Barrier {
 
     /** A table at the barrier. */
@@ -17,10 +17,10 @@ final class Barrier {
     final CompletableFuture<Long> position = new CompletableFuture<>();
     /** The target has exactly the transactions before the position, and the applier waits for {@link #released}. */
     final CompletableFuture<Map<String, Table>> reached = new CompletableFuture<>();
-    /** With true, the applier never applies a change again. */
+    /** Completing it with true stops the applier permanently. */
     final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
-    /** Lets both sides go on, wherever they wait. */
+    /** Releases both sides, wherever they are waiting. */
     void cancel(String reason) {
         held.completeExceptionally(new SQLException(reason));
         reached.completeExceptionally(new SQLException(reason));

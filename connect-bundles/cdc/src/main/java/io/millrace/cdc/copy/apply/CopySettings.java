@@ -4,7 +4,9 @@ import io.millrace.cdc.copy.database.Database;
 import io.millrace.cdc.copy.plan.Rules;
 
 /**
- * @param id          names what the copy creates on both servers
+ * The settings of a copy.
+ *
+ * @param id          the name of the objects that the copy creates on both servers
  * @param keepDropped whether the data of dropped tables and columns is archived in the target
  * @param replace     whether a target table that the copy did not create may be replaced
  */

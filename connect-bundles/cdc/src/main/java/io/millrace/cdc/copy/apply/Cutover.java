@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes the target ready to replace a source that is no longer written. Nothing changes unless both sides are equal and the source stood still while they were
- * compared. From then on no change is applied; if the rest fails, running it again continues there.
+ * Prepares the target to replace a source that is no longer written. Nothing changes unless both sides are equal and
+ * the source had no writes during the comparison. After that, no more changes are applied. If a later step fails, a
+ * second run resumes from there.
  */
 public final class Cutover {
 
@@ -47,7 +48,7 @@ public final class Cutover {
     private void stopIfUnchanged(Map<String, Barrier.Table> verified) throws SQLException, InterruptedException {
         Barrier barrier = applier.requestBarrier();
         try (Source source = settings.source().openSource(settings.id(), applier.connections()); Target target = settings.target().openTarget(applier.connections())) {
-            // Fails now, not after the point of no return, if the user may not read a sequence.
+            // If the user cannot read a sequence, fail now and not after the point of no return.
             source.counters();
             Snapshot snapshot = Verification.snapshotAt(barrier, source);
             Map<String, Barrier.Table> now = Barrier.await(barrier.reached);

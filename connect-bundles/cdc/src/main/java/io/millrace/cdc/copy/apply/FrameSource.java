@@ -8,10 +8,10 @@ public interface FrameSource {
     /** @return null if no frame arrived within a short wait */
     Frame next();
 
-    /** Whether {@link #next} has records at hand. */
+    /** Whether {@link #next} has records buffered. */
     boolean hasBuffered();
 
-    /** The offset after the last frame that was returned. */
+    /** Returns the offset after the last returned frame. */
     long offset();
 
     void seek(long offset);

@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What a copy would run into, found without changing either database.
+ * The result of checking a copy before it starts. The check changes neither database.
  *
  * @param problems each prevents the copy, and names its fix
- * @param warnings what the target will lack
+ * @param warnings objects and properties that the target will lack
  * @param tables   source and target name of each table
  */
 public record Preflight(List<String> problems, List<String> warnings, List<Map<String, String>> tables) {
@@ -49,7 +49,7 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
                 .forEach(choice -> tables.add(Map.of("table", choice.table().name().toString(), "target", choice.plan().target().name().toString())));
         StateStore store = new StateStore(target, settings.id());
         if (store.exists()) {
-            // The copy is running and only its settings change: its status shows what is wrong with a table.
+            // Only the settings of a running copy are changing. Its status reports problems with tables.
             List<Rules.ColumnRule> rules = settings.rules().columns();
             problems.addAll(new Rules(List.of(), List.of(), Map.of(), rules, false).unmatched(all.stream().map(SourceTable::name).toList()));
             return;

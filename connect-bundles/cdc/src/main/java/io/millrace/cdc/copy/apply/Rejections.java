@@ -2,7 +2,7 @@ package io.millrace.cdc.copy.apply;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the rows of a table that the target did not get. Written by one thread at a time. */
+/** Counts the rows of a table that could not be written to the target. Written by one thread at a time. */
 final class Rejections {
 
     private final AtomicLong count = new AtomicLong();

@@ -44,7 +44,7 @@ final class RowComparison {
     private final UnaryOperator<byte[]> comparable;
     private final Function<byte[], String> key;
 
-    /** @param comparable makes equal rows equal lines */
+    /** @param comparable normalizes a row, so that equal rows have equal bytes */
     RowComparison(UnaryOperator<byte[]> comparable, Function<byte[], String> key) {
         this.comparable = comparable;
         this.key = key;

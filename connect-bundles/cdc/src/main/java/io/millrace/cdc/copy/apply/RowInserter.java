@@ -8,7 +8,7 @@ import io.millrace.cdc.copy.plan.TargetTable;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Inserts rows in bulk. If the target refuses them, it halves the batch until the rows at fault are alone, and rejects only those. */
+/** Inserts rows in bulk. If the target rejects a batch, bisects it to find and skip only the invalid rows. */
 final class RowInserter {
 
     private static final int MAX_REJECTED_PER_BATCH = 1_000;
@@ -25,7 +25,7 @@ final class RowInserter {
         this.rejections = rejections;
     }
 
-    /** @return how many were rejected */
+    /** @return the number of rejected rows */
     int insert(List<byte[]> lines) throws SQLException {
         long before = rejections.count();
         if (!lines.isEmpty()) {

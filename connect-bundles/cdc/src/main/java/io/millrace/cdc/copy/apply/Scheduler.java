@@ -19,12 +19,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Compares what the target has with the source's catalog, and starts the jobs that remove the difference. For the applier's thread. */
+/** Compares the target's tables with the source's catalog, and starts jobs to reconcile them. For the applier's thread. */
 final class Scheduler implements AutoCloseable {
 
     private static final long ATTACH_RETRY_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** Runs on a job thread and returns what the applier's thread does with the result. */
+    /** Runs on a job thread, and returns the action that applies its result on the applier's thread. */
     private interface Job {
         Runnable run() throws SQLException, UnsupportedTableException;
     }
@@ -48,7 +48,7 @@ final class Scheduler implements AutoCloseable {
         this.threads = Executors.newFixedThreadPool(settings.snapshotThreads(), Thread.ofPlatform().name("copy-snapshot-", 0).daemon().factory());
     }
 
-    /** Takes in the results of finished jobs. Their tables then have a {@link TableCopy#resume} and no activity. */
+    /** Applies the results of finished jobs. Their tables then have a {@link TableCopy#resume} and no activity. */
     void collect() {
         for (Runnable result = results.poll(); result != null; result = results.poll()) {
             result.run();
@@ -72,7 +72,7 @@ final class Scheduler implements AutoCloseable {
             }
         }
         tables.values().removeIf(table -> table.plan == null && table.choice == null && table.activity == null);
-        // A new table may need the name of one that goes, or the names of its indexes.
+        // A new table may need the table name or index names of one that is being removed.
         boolean removing = tables.values().stream().anyMatch(table -> isObsolete(table) && table.error == null);
         for (TableCopy table : tables.values()) {
             if (!attaching && table.mayStartJob() && latest.position() >= table.plannedAt && (table.plan != null || !removing)) {

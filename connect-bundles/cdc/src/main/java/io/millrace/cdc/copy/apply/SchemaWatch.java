@@ -16,15 +16,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Reads the source's catalog about once a second, because no log reports every schema change. It also notes the source's position each time, from which the
- * lag follows. Thread-safe.
+ * Reads the source's catalog about once a second, because no log reports every schema change. Also samples the source's
+ * position each time, to compute the lag. Thread-safe.
  */
 final class SchemaWatch implements Runnable {
 
     private static final long INTERVAL_MS = 1_000;
-    /** A large catalog is read so seldom that it takes at most this share of the time. */
+    /** The pause as a multiple of the read time, which limits the load of reading a large catalog. */
     private static final int PAUSE_PER_READ = 10;
-    /** A read that runs into a schema change fails once. */
+    /** Failures that are not reported yet, because a read fails once when it races with a schema change. */
     private static final int QUIET_FAILURES = 2;
     private static final int MAX_SAMPLES = 10_000;
 
@@ -51,7 +51,7 @@ final class SchemaWatch implements Runnable {
         this.connections = connections;
     }
 
-    /** Until the thread is interrupted. */
+    /** Runs until the thread is interrupted. */
     @Override
     public void run() {
         try {
@@ -89,7 +89,7 @@ final class SchemaWatch implements Runnable {
         List<SourceTable> tables = source.tables();
         Map<String, Planner.Choice> choices = new Planner(source.engine(), targetEngine, settings.rules()).choose(tables);
         for (SourceTable table : tables) {
-            // PostgreSQL refuses updates of a published table that has lost its key.
+            // PostgreSQL rejects updates of a published table that has lost its key.
             if (table.storage().publication() != 0 && (!choices.containsKey(table.id()) || choices.get(table.id()).problem() != null)) {
                 source.publish(table.id(), false);
             } else if (table.storage().publication() != 0 && table.key().isEmpty()) {
@@ -109,7 +109,7 @@ final class SchemaWatch implements Runnable {
         }
     }
 
-    /** How long ago the source was first seen at a position beyond this one. */
+    /** Returns how long ago the source was first seen beyond this position. */
     synchronized Duration lag(long reached) {
         while (!samples.isEmpty() && samples.getFirst().position() <= reached) {
             samples.removeFirst();

@@ -89,7 +89,7 @@ public final class StateStore {
         sql.update("DELETE FROM " + tables + " WHERE copy_id = ? AND table_id = ?", copyId, tableId);
     }
 
-    /** Forgets the copy. Its tables stay. */
+    /** Deletes the copy's state. The copied tables remain. */
     public void delete() throws SQLException {
         if (exists()) {
             sql.update("DELETE FROM " + copies + " WHERE id = ?", copyId);
@@ -113,7 +113,7 @@ public final class StateStore {
         try {
             return JSON.readValue(json, type);
         } catch (JsonProcessingException e) {
-            throw new SQLException("the copy's state in the target is damaged or from a later version: " + e.getOriginalMessage(), e);
+            throw new SQLException("the copy's state in the target is corrupt or from a newer version: " + e.getOriginalMessage(), e);
         }
     }
 }

@@ -68,7 +68,7 @@ final class TableBatch {
         }
     }
 
-    /** @return null for a row that the target cannot have */
+    /** @return null if the key is invalid for the target, which therefore cannot have the row */
     private List<String> oldKey(String[] source) {
         try {
             return mapper.convertKey(source);
@@ -90,7 +90,7 @@ final class TableBatch {
         }
         String[] old = oldKey == null ? null : current(oldKey);
         if (old == null) {
-            rejections.add(mapper.describe(mapper.key(row)), "the target lacks the row, and the log lacks its large values");
+            rejections.add(mapper.describe(mapper.key(row)), "the row is missing in the target, and the WAL omits its TOAST values");
             return null;
         }
         List<TargetTable.Column> columns = table.writtenColumns();
@@ -113,7 +113,7 @@ final class TableBatch {
         return keylessCounts.values().stream().filter(count -> count < 0).mapToLong(count -> -count).sum() > MAX_KEYLESS_DELETES;
     }
 
-    /** @return by how many rows the table grew */
+    /** @return the net change of the table's row count */
     long flush() throws SQLException {
         List<List<String>> gone = new ArrayList<>(deletes);
         List<byte[]> lines = new ArrayList<>(inserts.size());
@@ -134,7 +134,7 @@ final class TableBatch {
             if (!Sql.isAboutRow(e)) {
                 throw e;
             }
-            // A row that somebody wrote to the target gives way to the source's.
+            // The source's row replaces one that another client wrote to the target.
             gone.addAll(inserts.keySet());
             target.sql().atomically(() -> grown.set(gone.isEmpty() ? 0 : -target.delete(table, gone)));
             grown.addAndGet(lines.size() - (long) new RowInserter(target, table, mapper, rejections).insert(lines));

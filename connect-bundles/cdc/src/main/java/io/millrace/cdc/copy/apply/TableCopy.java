@@ -25,23 +25,23 @@ final class TableCopy {
 
     final String id;
     final AtomicLong copiedRows = new AtomicLong();
-    /** What a job is doing with the table; null if none has it. Changes are skipped meanwhile. */
+    /** The activity of the table's running job; null if there is none. Changes are skipped while a job runs. */
     volatile TableStatus.State activity;
 
-    /** What the target has; null if it does not have the table. */
+    /** The plan that the target's table follows; null if the target does not have the table. */
     TablePlan plan;
-    /** What the source has; null if the table is gone or no longer selected. */
+    /** The table's current state in the source; null if it was dropped or is no longer selected. */
     Planner.Choice choice;
     /** Catalog reads before this position are older than the plan. */
     long plannedAt;
-    /** The position from which {@link #choice} is known to hold. */
+    /** The position from which {@link #choice} is known to be valid. */
     long chosenAt;
     long generation;
     Cursor resume;
     String error;
     boolean progressChanged;
     boolean planChanged;
-    /** Rises whenever the target's table is emptied, which a reader's snapshot does not hide. */
+    /** Incremented whenever the target's table is emptied, which is visible even in a reader's older snapshot. */
     final AtomicLong resets = new AtomicLong();
 
     private long position;
@@ -110,7 +110,7 @@ final class TableCopy {
         }
     }
 
-    /** For a request that is about all tables. */
+    /** Handles a snapshot request for all tables. */
     void requestSnapshotUnlessAfter(long changePosition) {
         if (changePosition >= position) {
             requestSnapshot();
@@ -145,10 +145,10 @@ final class TableCopy {
         fail(Sql.reason(e));
     }
 
-    /** The table gets a new snapshot after a pause that doubles with each failure. */
+    /** Records the failure and schedules a new snapshot, with exponential backoff. */
     void fail(String reason) {
         if (!reason.equals(error)) {
-            LOG.warn("table {} is not copied for now: {}", name(), reason);
+            LOG.warn("cannot copy table {}, will retry: {}", name(), reason);
         }
         error = reason;
         requestSnapshot();

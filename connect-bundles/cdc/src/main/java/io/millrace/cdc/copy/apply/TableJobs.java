@@ -28,7 +28,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The slow work on one table. Each job has its own connections and commits its result with the table's state, so it may be repeated after a crash. Thread-safe. */
+/**
+ * Long-running jobs on one table. Each job has its own connections and commits its result together with the table's
+ * state, so it can be repeated after a crash. Thread-safe.
+ */
 final class TableJobs {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableJobs.class);
@@ -98,7 +101,7 @@ final class TableJobs {
                     : Stream.concat(previous.target().key().stream(), previous.columnsDroppedBy(plan).stream()).distinct().toList());
         }
         if (target.engine() != Engine.POSTGRESQL) {
-            // Schema changes commit by themselves here.
+            // DDL commits implicitly on MariaDB and MySQL.
             commit(target, store, plan, TableProgress.NONE);
         }
         return target.reset(exists && previous != null ? previous.target() : null, plan.target());
@@ -119,7 +122,7 @@ final class TableJobs {
         }
     }
 
-    /** Changes indexes, constraints and defaults; the rows stay. */
+    /** Changes indexes, constraints and defaults, and keeps the rows. */
     StoredTable alter(TablePlan previous, TablePlan plan, TableProgress progress) throws SQLException {
         try (Target target = settings.target().openTarget(connections)) {
             List<TargetTable.Step> before = previous.target().steps();

@@ -3,11 +3,11 @@ package io.millrace.cdc.copy.apply;
 import java.util.List;
 
 /**
- * How far a table is. Stored in the target as JSON.
+ * A table's progress. Stored in the target as JSON.
  *
- * @param generation that of its snapshot; 0 if it needs one
+ * @param generation the generation of its snapshot; 0 if it needs one
  * @param position   with {@code index}, the first change that the table does not have yet
- * @param resume     from where the topic must be read again for this table; null if it is up to date with the copy's cursor
+ * @param resume     where to re-read the topic for this table; null if it is up to date with the copy's cursor
  * @param rejection  why the last rejected row was rejected
  */
 record TableProgress(long generation, long position, int index, Cursor resume, long rows, long changes, long rejected, String rejection, List<String> warnings) {

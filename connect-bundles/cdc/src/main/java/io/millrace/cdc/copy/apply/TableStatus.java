@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A table at one moment, for other threads.
+ * A table's status at one point in time, for other threads.
  *
- * @param error why it has failed, or why its last rejected row was rejected; null if all is well
+ * @param error why it has failed, or why its last rejected row was rejected; null if there is no error
  */
 record TableStatus(TableCopy table, TableName name, TableName target, State state, long rows, long estimatedRows, long changes, long rejected, String error,
         List<String> warnings) {
 
     enum State { WAITING, SNAPSHOT, INDEXING, ALTERING, STREAMING, FAILED }
 
-    /** Whether waiting would change nothing. */
+    /** Whether the table has no pending work. */
     boolean isSettled() {
         return state == State.STREAMING || state == State.FAILED;
     }

@@ -55,7 +55,7 @@ public final class Verification {
     /** @param repair whether tables that differ get a new snapshot and are compared again */
     public Map<String, Object> run(boolean repair) throws SQLException, InterruptedException {
         if (applier.phase() != StateStore.Phase.COPYING) {
-            throw new SQLException("the copy has been cut over, so there is no common moment to compare");
+            throw new SQLException("the copy has been cut over, so source and target can no longer be compared at the same position");
         }
         compareAll();
         if (repair) {
@@ -77,7 +77,7 @@ public final class Verification {
         return outcomes.values().stream().allMatch(Outcome::equal) && applier.view().attachError() == null;
     }
 
-    /** Each table as it was when it was compared. */
+    /** Returns each table's state at the time it was compared. */
     Map<String, Barrier.Table> compared() {
         return compared;
     }
@@ -92,7 +92,7 @@ public final class Verification {
         }
     }
 
-    /** @return false if a table has to be tried again because its schema was changing */
+    /** @return false if a table must be retried because its schema was changing */
     private boolean round() throws SQLException, InterruptedException {
         try (Source source = settings.source().openSource(settings.id(), applier.connections()); Target target = settings.target().openTarget(applier.connections())) {
             Barrier barrier = applier.requestBarrier();
@@ -111,7 +111,7 @@ public final class Verification {
             boolean done = true;
             for (Barrier.Table table : tables.values()) {
                 if (!choices.containsKey(table.table().id)) {
-                    outcomes.put(table.table().id, new Outcome(table.status().name(), null, Objects.requireNonNullElse(table.status().error(), "it is not dropped yet")));
+                    outcomes.put(table.table().id, new Outcome(table.status().name(), null, Objects.requireNonNullElse(table.status().error(), "it has not been dropped from the target yet")));
                     done &= table.status().state() == TableStatus.State.FAILED;
                 }
             }

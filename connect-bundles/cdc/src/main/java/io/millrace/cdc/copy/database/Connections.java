@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** The open connections of one user, so that another thread can end them all. Thread-safe. */
+/** Tracks the open connections of one owner, so that another thread can abort them all. Thread-safe. */
 public final class Connections implements AutoCloseable {
 
     private final List<Sql> open = new ArrayList<>();

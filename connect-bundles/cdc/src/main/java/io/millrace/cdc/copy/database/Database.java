@@ -2,10 +2,10 @@ package io.millrace.cdc.copy.database;
 
 import java.sql.SQLException;
 
-/** A database that a URL names. Nothing is connected until a method is called. */
+/** A database identified by a URL. No connection is opened until a method is called. */
 public interface Database {
 
-    /** @param copyId names what the copy creates on the server */
+    /** @param copyId the name of the objects that the copy creates on the server */
     Source openSource(String copyId, Connections connections) throws SQLException;
 
     Target openTarget(Connections connections) throws SQLException;

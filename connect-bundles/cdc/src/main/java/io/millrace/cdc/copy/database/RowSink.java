@@ -2,7 +2,7 @@ package io.millrace.cdc.copy.database;
 
 import java.sql.SQLException;
 
-/** Takes rows as lines of {@link io.millrace.cdc.copy.plan.CopyText}. */
+/** Receives rows as lines of {@link io.millrace.cdc.copy.plan.CopyText}. */
 public interface RowSink {
 
     void accept(byte[] line) throws SQLException;

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** The source as it was at one position of its log. */
 public interface Snapshot {
 
-    /** It contains exactly the transactions before this position. */
+    /** The snapshot contains exactly the transactions before this position. */
     long position();
 
     List<SourceTable> tables() throws SQLException;
@@ -23,6 +23,6 @@ public interface Snapshot {
     /** Reads the logged columns of a locked table. */
     void scan(SourceTable table, RowSink rows) throws SQLException;
 
-    /** Releases all table locks; the snapshot stays. */
+    /** Releases all table locks and keeps the snapshot. */
     void unlock() throws SQLException;
 }

@@ -9,35 +9,36 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A connection to the database that is copied. Positions in its log are positive and only rise. For one thread. */
+/** A connection to the source database. Log positions are positive and monotonically increasing. For one thread. */
 public interface Source extends AutoCloseable {
 
     Engine engine();
 
-    /** Tells this database from all others, and from a server that took over its address. */
+    /** Returns a value that distinguishes this database from all others, including a new server at the same address. */
     String identity() throws SQLException;
 
     /** Server settings and privileges that prevent a copy, each with its fix. */
     List<String> problems() throws SQLException;
 
-    /** Objects that a copy leaves out, such as views and triggers: one sentence for each kind. */
+    /** Lists the objects that a copy skips, such as views and triggers, with one sentence for each kind. */
     List<String> omissions() throws SQLException;
 
     long position() throws SQLException;
 
-    /** Changes with every schema change, and is cheaper than {@link #tables}; null if the server has nothing like it. */
+    /** Returns a value that changes with every schema change and is cheaper than {@link #tables}; null if unsupported. */
     String schemaVersion() throws SQLException;
 
     List<SourceTable> tables() throws SQLException;
 
-    /** From the server's statistics, by table id. */
+    /** Returns row counts from the server's statistics, by table id. */
     Map<String, Long> estimatedRows() throws SQLException;
 
-    /** Makes the log carry the table's changes, or stop carrying them. Harmless to repeat. */
+    /** Adds the table to the change log, or removes it. Idempotent. */
     void publish(String tableId, boolean published) throws SQLException;
 
     /**
-     * Starts a read-only transaction on this connection, which is good for nothing else afterwards. It may wait for running transactions.
+     * Starts a read-only transaction, after which this connection is usable only for the snapshot. May wait for running
+     * transactions.
      *
      * @param only the one table that will be read; null for all
      */
@@ -46,7 +47,7 @@ public interface Source extends AutoCloseable {
     /** Whether the log is still complete from this position on. */
     boolean canResume(long position) throws SQLException;
 
-    /** Makes the server keep its log from now on, and returns the position. */
+    /** Makes the server retain its log from now on, and returns the position. */
     long startLog() throws SQLException;
 
     /** The log uses this connection until it is closed. */
@@ -54,7 +55,7 @@ public interface Source extends AutoCloseable {
 
     List<Counter> counters() throws SQLException;
 
-    /** Removes what the copy created on the server. Harmless to repeat. */
+    /** Removes the objects that the copy created on the server. Idempotent. */
     void removeLog() throws SQLException;
 
     @Override

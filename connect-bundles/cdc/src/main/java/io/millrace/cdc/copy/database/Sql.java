@@ -11,7 +11,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One JDBC connection, and the few ways in which a copy uses it. For one thread, except {@link #abort}. */
+/** A JDBC connection with helper methods. For one thread, except {@link #abort}. */
 public final class Sql implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Sql.class);
@@ -38,7 +38,7 @@ public final class Sql implements AutoCloseable {
         return connection;
     }
 
-    /** Runs the text as it is: question marks and braces mean nothing. */
+    /** Executes the statement verbatim, without parameter markers or JDBC escapes. */
     public void execute(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.setEscapeProcessing(false);
@@ -97,23 +97,23 @@ public final class Sql implements AutoCloseable {
         connection.releaseSavepoint(savepoint);
     }
 
-    /** Whether the same statement may succeed on a new connection: the server is down, short of resources, or chose this transaction as a victim. */
+    /** Whether a retry on a new connection may succeed: the server is down or short of resources, or found a deadlock. */
     public static boolean isTransient(SQLException e) {
         return e.getSQLState() == null || e.getSQLState().matches("(08|40|53|57|58|70).*|25006");
     }
 
-    /** Whether the server refused a row, as opposed to the statement. */
+    /** Whether the server rejected a row, as opposed to the statement. */
     public static boolean isAboutRow(SQLException e) {
         return e.getSQLState() != null && e.getSQLState().matches("(22|23|45|54|P0|01).*");
     }
 
-    /** The first line, without the details, which may quote a row. */
+    /** Returns the first line of the message. The detail lines are omitted because they may quote a row. */
     public static String reason(Throwable e) {
         String message = e.getMessage() == null || e instanceof Error ? e.toString() : e.getMessage();
         return message.lines().findFirst().orElse("").replaceFirst("^(ERROR: |FATAL: |\\(conn=\\d+\\) )", "");
     }
 
-    /** Ends whatever another thread is doing with the connection. */
+    /** Aborts the connection, even while another thread uses it. */
     public void abort() {
         try {
             connection.abort(Runnable::run);

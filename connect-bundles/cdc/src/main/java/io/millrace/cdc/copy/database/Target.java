@@ -19,7 +19,7 @@ public interface Target extends AutoCloseable {
     /** See {@link Source#identity}. */
     String identity() throws SQLException;
 
-    /** The name of one of the copy's own tables. */
+    /** Returns the name of one of the copy's state tables. */
     TableName ownTable(String name);
 
     /** Creates one of the copy's own tables unless it exists. In the columns, {@code LONGTEXT} stands for text of any length. */
@@ -31,14 +31,14 @@ public interface Target extends AutoCloseable {
     boolean exists(TableName table) throws SQLException;
 
     /**
-     * Tries the table's definition, and leaves nothing behind.
+     * Tests the table's definition in a dry run that leaves nothing behind.
      *
      * @return warnings
      * @throws SQLException if the table cannot be created
      */
     List<String> rehearse(TargetTable table) throws SQLException;
 
-    /** Creates what the table depends on, and separates it from parents and partitions. Commit before the table is used. */
+    /** Creates the table's dependencies, and detaches it from parents and partitions. Commit before using the table. */
     void prepare(TargetTable table) throws SQLException;
 
     /**
@@ -49,13 +49,13 @@ public interface Target extends AutoCloseable {
      */
     List<String> reset(TargetTable previous, TargetTable next) throws SQLException;
 
-    /** Adds indexes and constraints after the rows. @return warnings */
+    /** Adds indexes and constraints after the rows are loaded, and returns warnings. */
     List<String> complete(TargetTable table) throws SQLException;
 
     /** Runs a step; if it fails, the transaction stays usable. */
     void run(String sql) throws SQLException;
 
-    /** Attaches the table to those of its parents that are given. Harmless to repeat. */
+    /** Attaches the table to the given parents. Idempotent. */
     void attach(TargetTable table, List<TableName> parents) throws SQLException;
 
     /** Saves columns, or all if none are given, in a new table, and returns its name. */
@@ -65,7 +65,11 @@ public interface Target extends AutoCloseable {
 
     void insert(TargetTable table, List<byte[]> lines) throws SQLException;
 
-    /** Deletes by key. In a table without a key, each entry is a whole row and deletes one row that equals it. @return how many were deleted */
+    /**
+     * Deletes by key. For a table without a key, each entry is a whole row and deletes one equal row.
+     *
+     * @return the number of deleted rows
+     */
     int delete(TargetTable table, Collection<List<String>> keys) throws SQLException;
 
     /** @return null if there is no such row */
@@ -86,7 +90,7 @@ public interface Target extends AutoCloseable {
         sql().connection().commit();
     }
 
-    /** Runs the steps. A failure of any but the key's is returned as a warning. */
+    /** Runs the steps. Failures are returned as warnings, except a failure to create the key. */
     default List<String> runAll(List<Step> steps) throws SQLException {
         List<String> warnings = new ArrayList<>();
         for (Step step : steps) {
@@ -102,7 +106,7 @@ public interface Target extends AutoCloseable {
         return warnings;
     }
 
-    /** Undoes the steps in reverse order. One that had failed has nothing to undo. */
+    /** Undoes the steps in reverse order. Errors are ignored, because a step that failed has nothing to undo. */
     default void undoAll(List<Step> steps) throws SQLException {
         for (Step step : steps.reversed()) {
             try {

@@ -1,2 +1,2 @@
-/** What a copy needs from a source and from a target, whatever their kind. */
+/** The interfaces of a copy's source and target, independent of the database engine. */
 package io.millrace.cdc.copy.database;

@@ -15,8 +15,8 @@ import java.util.Objects;
  * table and layout follow, which hold until the next such change), position (8), index (4), and the rows before and after. A row is a count (4 bytes, -1
  * for none) of values, each a length (4 bytes, -1 for NULL, -2 for omitted) and UTF-8.
  *
- * @param epoch    changes whenever the source's log could not be continued
- * @param sequence rises by one with each frame, so that a gap in the topic is noticed
+ * @param epoch    changes whenever the source's log could not be resumed
+ * @param sequence increases by one with each frame, so that a gap in the topic is detected
  * @param reached  all transactions before this position are complete in this frame or earlier ones
  */
 public record Frame(long epoch, long sequence, long reached, List<Change> changes, int bytes) {
@@ -27,7 +27,7 @@ public record Frame(long epoch, long sequence, long reached, List<Change> change
     static final int NULL = -1;
     static final int OMITTED = -2;
 
-    /** @throws IllegalArgumentException if this is no frame */
+    /** @throws IllegalArgumentException if the bytes are not a valid frame */
     public static Frame decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
@@ -53,7 +53,7 @@ public record Frame(long epoch, long sequence, long reached, List<Change> change
             }
             return frame;
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("the frame is damaged near byte " + in.position(), e);
+            throw new IllegalArgumentException("the frame is corrupt near byte " + in.position(), e);
         }
     }
 

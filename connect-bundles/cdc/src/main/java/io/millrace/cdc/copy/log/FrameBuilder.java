@@ -7,7 +7,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Collects what is read from a source's log into {@link Frame}s. For one thread. */
+/** Collects the changes from a source's log into {@link Frame}s. For one thread. */
 public final class FrameBuilder {
 
     private static final int FULL_BYTES = 400_000;

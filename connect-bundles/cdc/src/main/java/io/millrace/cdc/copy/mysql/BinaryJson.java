@@ -54,7 +54,7 @@ final class BinaryJson {
         }
     }
 
-    /** Count and size, then offset and length of each key, then type and offset of each value; a small value stands in place of its offset. */
+    /** Layout: count and size, offset and length of each key, type and offset of each value. Small values are inlined. */
     private void container(boolean object, int width, int start) throws SQLException {
         int count = offsetAt(start, width);
         int keys = start + 2 * width;
@@ -79,7 +79,7 @@ final class BinaryJson {
         return width == 2 ? in.getChar(at) : in.getInt(at);
     }
 
-    /** Seven bits a byte; leaves the position after it. */
+    /** Reads a varint of seven bits per byte, and leaves the buffer's position after it. */
     private int lengthAt(int at) {
         in.position(at);
         int length = 0;

@@ -89,7 +89,7 @@ final class BinlogDecoder {
         long offset = Integer.toUnsignedLong(in.getInt(13));
         long end = file | offset;
         checksums = type == FORMAT_DESCRIPTION ? event[event.length - 5] == 1 : checksums;
-        // A rotation that the server invents may precede the format description.
+        // An artificial rotate event may precede the format description.
         boolean checked = type != FORMAT_DESCRIPTION && (checksums || type == ROTATE) && hasChecksum(in);
         if (checksums && !checked && type != ROTATE && type != FORMAT_DESCRIPTION && type != HEARTBEAT && type != HEARTBEAT_V2) {
             throw new SQLException("the event before offset " + offset + " of binary log " + (file >>> 32) + " has a wrong checksum");
@@ -162,7 +162,7 @@ final class BinlogDecoder {
         } else if (sql.equals("COMMIT")) {
             ends = true;
         } else if (sql.startsWith("ROLLBACK")) {
-            // Logged only where a table without transactions took part: some of the rows before it do not count.
+            // Logged only if a non-transactional table was involved. Some of the preceding rows were rolled back.
             touched.forEach(frame::requestSnapshot);
             ends = sql.equals("ROLLBACK");
         } else if (sql.startsWith("XA ")) {
@@ -179,7 +179,7 @@ final class BinlogDecoder {
         }
     }
 
-    /** An XA transaction's rows are logged long before it commits, if it ever does. Its tables get a snapshot then. */
+    /** An XA transaction's rows are logged long before it commits, if ever. Its tables get a snapshot at commit. */
     private boolean xa(String[] words, FrameBuilder frame) {
         if (words[1].equals("END")) {
             if (prepared.size() < MAX_PREPARED) {
@@ -299,7 +299,7 @@ final class BinlogDecoder {
         try (InputStream zlib = new InflaterInputStream(new ByteArrayInputStream(in.array(), in.position() + skipped, in.remaining() - skipped))) {
             return ByteBuffer.wrap(zlib.readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
         } catch (IOException e) {
-            throw new SQLException("a compressed event of the binary log is damaged: " + e.getMessage(), e);
+            throw new SQLException("a compressed event of the binary log is corrupt: " + e.getMessage(), e);
         }
     }
 }

@@ -20,7 +20,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The binary log's events as bytes. The library logs in and frames packets; its decoding is not used, because it loses zero dates and negative times. */
+/**
+ * The binlog's events as bytes. The client library handles authentication and packet framing. Its decoder is not used,
+ * because it loses zero dates and negative times.
+ */
 final class BinlogStream implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 4 << 20;
@@ -34,7 +37,7 @@ final class BinlogStream implements AutoCloseable {
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private volatile java.net.Socket socket;
 
-    /** @param reader the server disconnects an earlier stream of the same reader */
+    /** @param reader determines the server id; the server disconnects an earlier stream with the same id */
     BinlogStream(MysqlDatabase database, String reader, String file, long position) {
         client = new BinaryLogClient(database.host, database.port, database.user, database.password);
         client.setServerId(1L << 31 | Long.parseLong(Digest.of(reader).substring(0, 7), 16));
@@ -121,7 +124,7 @@ final class BinlogStream implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 failure.compareAndSet(null, e);
             }
-            // The library goes on after an event that failed; nothing after that gap may be delivered.
+            // The library continues after a failed event. Nothing after that gap may be delivered.
             if (failure.get() != null) {
                 throw new java.io.EOFException("the stream is closed");
             }

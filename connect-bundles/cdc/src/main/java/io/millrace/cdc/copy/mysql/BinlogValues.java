@@ -27,7 +27,7 @@ final class BinlogValues {
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
     private static final Pattern LABEL = Pattern.compile("'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
 
-    /** What the log does not say about a column. */
+    /** The column metadata that the binlog does not contain. */
     record Column(String baseType, ValueKind kind, boolean unsigned, String charset, List<String> labels) {
 
         static final Column HASH = new Column("bigint", ValueKind.NUMBER, true, "", List.of());
@@ -89,7 +89,7 @@ final class BinlogValues {
 
     private static Column require(Column column, String baseType) {
         if (!column.baseType().equals(baseType)) {
-            throw new IllegalArgumentException("the log has a " + baseType + " for a column of the type " + column.baseType());
+            throw new IllegalArgumentException("the binlog has a " + baseType + " for a column of type " + column.baseType());
         }
         return column;
     }
@@ -179,7 +179,7 @@ final class BinlogValues {
         return text.repeat('0', Math.max(0, width - digits.length())).append(digits);
     }
 
-    /** CHAR, BINARY, ENUM, SET and MariaDB's UUID and INET types. The log leaves out padding at the end. */
+    /** Reads CHAR, BINARY, ENUM, SET and MariaDB's UUID and INET types. The binlog omits trailing padding. */
     private String fixed(ByteBuffer in, int metadata, Column column) throws SQLException {
         int realType = metadata & 0xff;
         int length = metadata >> 8 | ((realType & 0x30) ^ 0x30) << 4;
@@ -206,7 +206,7 @@ final class BinlogValues {
         if (column.kind() == ValueKind.BINARY) {
             return ValueKind.hex(bytes);
         } else if (column.kind() != ValueKind.TEXT || !column.charset().matches("\\w+")) {
-            throw new IllegalArgumentException("the log has a text for a column of the type " + column.baseType());
+            throw new IllegalArgumentException("the binlog has a string for a column of type " + column.baseType());
         }
         if (column.charset().startsWith("utf8")) {
             return new String(bytes, StandardCharsets.UTF_8);

@@ -36,7 +36,7 @@ final class MysqlCatalog {
         this.database = id(sql.text("SELECT database()"));
     }
 
-    /** Of a table or a database. */
+    /** Normalizes the case of a table or database name. */
     String id(String name) {
         return ignoresCase ? name.toLowerCase(Locale.ROOT) : name;
     }
@@ -89,7 +89,7 @@ final class MysqlCatalog {
                 generated == null ? defaultValue(row.getString(7), row.getString(4), extra) : null, generated, automatic);
     }
 
-    /** MariaDB shows an expression; MySQL shows the bare value unless it is one. */
+    /** MariaDB reports an expression. MySQL reports the bare value, unless the default is an expression. */
     private String defaultValue(String shown, String baseType, String extra) {
         if (shown == null || engine == Engine.MARIADB) {
             return "NULL".equals(shown) ? null : shown;

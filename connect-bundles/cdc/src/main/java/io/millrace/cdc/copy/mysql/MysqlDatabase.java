@@ -22,7 +22,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.wiring.BundleWiring;
 
-/** A database of a MariaDB or MySQL server; which of the two it is, the server tells. */
+/** A database on a MariaDB or MySQL server. The engine is detected from the server's version. */
 public final class MysqlDatabase implements Database {
 
     private static final String DRIVER = "org.mariadb.jdbc.Driver";

@@ -92,7 +92,7 @@ final class MysqlSource implements Source {
                     problems.add("binlog_do_db or binlog_ignore_db keeps the database out of the binary log; change that setting");
                 }
             });
-            // Another server id than the running copy's, which the server would disconnect.
+            // Use a different server id, or the server would disconnect the running copy.
             try (BinlogStream stream = new BinlogStream(database, copyId + " check", file(position()), position())) {
                 stream.next(Duration.ofSeconds(10));
             }
@@ -155,7 +155,7 @@ final class MysqlSource implements Source {
             List<String> place = sql.list("SHOW STATUS LIKE 'binlog_snapshot_%'", row -> row.getString(2));
             return new MysqlSnapshot(position(place.get(0), Long.parseLong(place.get(1))));
         }
-        // MySQL does not tell a snapshot's position, so the tables must stand still while it is read.
+        // MySQL does not report a snapshot's position, so writes must be blocked while the position is read.
         List<TableName> locked = tables().stream().map(SourceTable::name).filter(name -> only == null || name.equals(only)).toList();
         try (Sql locks = database.connect(connections)) {
             if (!locked.isEmpty()) {
@@ -252,13 +252,13 @@ final class MysqlSource implements Source {
             return catalog.read(null);
         }
 
-        /** A schema change since the snapshot began is in the log after its position, and brings another snapshot. */
+        /** A schema change since the snapshot started follows it in the binlog, and triggers another snapshot. */
         @Override
         public Optional<SourceTable> lock(SourceTable table) throws SQLException {
             try {
                 sql.text("SELECT 1 FROM " + engine.quote(table.name()) + " LIMIT 1");
             } catch (SQLException e) {
-                // The table is gone, or was rebuilt after the snapshot began.
+                // The table was dropped or rebuilt after the snapshot started.
                 if (e.getErrorCode() == 1146 || e.getErrorCode() == 1412) {
                     return Optional.empty();
                 }

@@ -22,12 +22,15 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** MariaDB or MySQL as a target. Schema changes are not transactional here, so each snapshot creates its table anew; it is empty for readers until the snapshot ends. */
+/**
+ * MariaDB or MySQL as a target. DDL is not transactional, so each snapshot recreates its table, which readers see as
+ * empty until the snapshot ends.
+ */
 final class MysqlTarget implements Target {
 
     private static final int STATEMENT_CHARS = 256 * 1024;
     private static final int KEYS_PER_DELETE = 200;
-    /** Errors about a value for which the server has no SQLSTATE of their own: wrong text, failed check, invalid JSON, wrong arguments. */
+    /** Value errors that have no specific SQLSTATE: incorrect string, failed check, invalid JSON, invalid character. */
     private static final Set<Integer> VALUE_ERRORS = Set.of(1366, 3819, 3140, 1300);
 
     private final Sql sql;
@@ -39,7 +42,7 @@ final class MysqlTarget implements Target {
         this.sql = sql;
         this.engine = MysqlDatabase.engine(sql);
         this.maxStatementBytes = Long.parseLong(sql.text("SELECT @@max_allowed_packet")) - 1024;
-        // Texts that differ in the source must differ here, too.
+        // A binary collation: strings that differ in the source must also differ in the target.
         this.tableOptions = " ENGINE=InnoDB DEFAULT COLLATE=" + (engine == Engine.MARIADB ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin");
         sql.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
         sql.connection().setAutoCommit(false);
@@ -97,7 +100,7 @@ final class MysqlTarget implements Target {
 
     @Override
     public void prepare(TargetTable table) {
-        // Tables depend on nothing here.
+        // MariaDB and MySQL tables have no dependencies.
     }
 
     @Override
@@ -110,7 +113,7 @@ final class MysqlTarget implements Target {
 
     @Override
     public List<String> complete(TargetTable table) throws SQLException {
-        // AUTO_INCREMENT needs its index, and comes first among the steps.
+        // AUTO_INCREMENT needs its index, so it must run last although it comes first in the steps.
         return runAll(table.steps().stream().filter(step -> step.phase() == Phase.AFTER_ROWS).sorted(Comparator.comparing(step -> step.sql().endsWith("AUTO_INCREMENT"))).toList());
     }
 
@@ -197,7 +200,7 @@ final class MysqlTarget implements Target {
             TargetTable.Column column = columns.get(positions[i]);
             ValueKind kind = ValueKind.of(column.baseType());
             String name = engine.quote(column.name());
-            // Without a key, rows that a collation takes for equal must be told apart.
+            // Without a key, rows that are equal under the collation must be distinguished.
             boolean exact = table.key().isEmpty() && (kind == ValueKind.TEXT || kind == ValueKind.BINARY);
             condition.add(exact ? "CAST(" + kind.select(name, column.type()) + " AS BINARY) <=> CAST(" + kind.literal(key.get(i)) + " AS BINARY)"
                     : name + " <=> " + kind.literal(key.get(i)));

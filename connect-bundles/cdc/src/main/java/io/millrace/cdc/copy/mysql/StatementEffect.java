@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Which tables a statement in the binary log may have changed without logging rows. It errs towards too many. */
+/** Finds the tables that a binlog statement may have changed without row events. Errs towards too many. */
 final class StatementEffect {
 
     private static final Pattern TOKEN = Pattern.compile("/\\*M?!\\d*|/\\*.*?\\*/|(?:--\\s|#)[^\n]*+|'(?:[^'\\\\]++|\\\\.)*+'"

@@ -28,7 +28,7 @@ enum ValueKind {
         };
     }
 
-    /** The number in parentheses of a type such as {@code bit(9)}. */
+    /** Returns the number in parentheses of a type such as {@code bit(9)}. */
     static int length(String type) {
         return Integer.parseInt(type.substring(type.indexOf('(') + 1, type.indexOf(')')));
     }
@@ -54,7 +54,7 @@ enum ValueKind {
         return text == null ? null : this == FLOAT ? Float.toString((float) Double.parseDouble(text) + 0f) : this == DOUBLE ? Double.toString(Double.parseDouble(text) + 0d) : text;
     }
 
-    /** Whatever is not what the type expects becomes a quoted text, which the server then refuses. */
+    /** Returns an SQL literal. A value that is malformed for the type is quoted as a string, which the server rejects. */
     String literal(String value) {
         if (value == null) {
             return "NULL";

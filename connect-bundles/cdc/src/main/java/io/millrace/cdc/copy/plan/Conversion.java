@@ -36,7 +36,7 @@ public enum Conversion {
         };
     }
 
-    /** Equal for two texts of the target's type exactly if they are the same value. */
+    /** Normalizes a value of the target's type, so that two results are equal exactly if the values are. */
     String comparable(String value) {
         return switch (this) {
             case NONE, TEXT_WITHOUT_NUL, BOOLEAN_TO_NUMBER -> value;

@@ -3,11 +3,11 @@ package io.millrace.cdc.copy.plan;
 import java.util.List;
 
 /**
- * Something that must exist in a PostgreSQL target before a table can.
+ * An object that must exist in a PostgreSQL target before a table can be created.
  *
  * @param name   quoted and qualified
- * @param create harmless to repeat, except for a type
- * @param labels of an enum
+ * @param create the DDL statement; idempotent, except for a type
+ * @param labels the labels of an enum
  */
 public record Dependency(Kind kind, String name, String create, List<String> labels) {
 

@@ -31,7 +31,7 @@ public enum Engine {
         return this == POSTGRESQL ? identifier.getBytes(StandardCharsets.UTF_8).length <= 63 : identifier.length() <= 64;
     }
 
-    /** For names that the copy invents: one that is too long ends in a digest instead. */
+    /** Shortens a generated name that is too long, and appends a digest to keep it unique. */
     public String shorten(String identifier) {
         String start = identifier;
         String shortened = identifier;

@@ -1,6 +1,6 @@
 package io.millrace.cdc.copy.plan;
 
-/** The target cannot hold a value. */
+/** The target cannot store a value. */
 public final class InvalidValueException extends Exception {
 
     private static final long serialVersionUID = 1L;

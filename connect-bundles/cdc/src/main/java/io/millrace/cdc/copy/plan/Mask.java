@@ -7,7 +7,7 @@ import java.util.Locale;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** What happens to a column's values before they reach the topic or the target. NULL stays NULL. */
+/** The transformation of a column's values before they reach the topic or the target. NULL stays NULL. */
 public record Mask(Kind kind, String secret) {
 
     public static final Mask NONE = new Mask(Kind.NONE, "");
@@ -23,7 +23,7 @@ public record Mask(Kind kind, String secret) {
         };
     }
 
-    /** Differs whenever the results differ. */
+    /** Returns a value that differs between masks that give different results. */
     public String signature() {
         return kind == Kind.NONE ? "" : kind + (kind == Kind.HASH ? ":" + hmac("").substring(0, 8) : "");
     }

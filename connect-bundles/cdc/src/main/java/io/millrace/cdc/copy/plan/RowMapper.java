@@ -55,7 +55,7 @@ public final class RowMapper {
         return Arrays.asList(values);
     }
 
-    /** A target row in a form that is the same whether the copy made it or the target printed it. */
+    /** Normalizes a target row, so that it is the same whether the copy produced it or the target returned it. */
     public byte[] comparable(byte[] line) {
         if (verbatim) {
             return line;
@@ -67,7 +67,7 @@ public final class RowMapper {
         return CopyText.encode(row);
     }
 
-    /** For messages, such as {@code (id)=(7)}. */
+    /** Formats a key for messages, such as {@code (id)=(7)}. */
     public String describe(List<String> keyValues) {
         return Arrays.stream(key).mapToObj(position -> columns.get(position).name()).collect(Collectors.joining(", ", "(", ")="))
                 + keyValues.stream().map(value -> value == null || value.length() <= 60 ? value : value.substring(0, 60) + "...").collect(Collectors.joining(", ", "(", ")"));

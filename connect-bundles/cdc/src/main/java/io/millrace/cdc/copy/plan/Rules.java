@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The user's choice of tables, names and columns. A table is written as {@code name} or {@code schema.name}; what is said of it also holds for its
- * partitions and children, except its new name.
+ * The user's choice of tables, names and columns. A table is written as {@code name} or {@code schema.name}. Its rules
+ * also apply to its partitions and children, except for a rename.
  *
- * @param tables               patterns in which {@code *} stands for any text; empty for all tables
+ * @param tables               patterns in which {@code *} is a wildcard; empty for all tables
  * @param renames              {@code table} to {@code table}, or {@code schema.*} to {@code schema.*}
  * @param replaceInvalidValues whether a zero date becomes NULL and NUL characters are removed where the target cannot hold them
  */
@@ -41,7 +41,7 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
 
     /**
      * @return one mask for each column
-     * @throws UnsupportedTableException if a rule's column is gone: under a new name it would be copied in the clear
+     * @throws UnsupportedTableException if a rule's column is missing: after a rename it would be copied unmasked
      */
     public List<Mask> masks(TableName name, List<TableName> ancestors, List<String> columnNames) throws UnsupportedTableException {
         List<Mask> masks = new ArrayList<>(Collections.nCopies(columnNames.size(), Mask.NONE));
@@ -78,7 +78,7 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
         return new TableName(dot < 0 ? schema : renamed.substring(0, dot), renamed == null ? source.name() : renamed.substring(dot + 1));
     }
 
-    /** One sentence for each rule that is about none of these tables. */
+    /** Returns one sentence for each rule that matches none of these tables. */
     public List<String> unmatched(List<TableName> all) {
         List<String> unmatched = new ArrayList<>();
         BiConsumer<String, Collection<String>> check = (setting, patterns) -> patterns.stream()

@@ -20,7 +20,8 @@ public record SourceTable(String id, TableName name, List<Column> columns, List<
      * @param id           survives a rename where the server has such an id
      * @param type         as in CREATE TABLE
      * @param baseType     the type's bare name, such as {@code int4} or {@code varchar}
-     * @param logType      what must be equal for a row of the log to belong to this definition; null if the log omits the column
+     * @param logType      the type that a row in the log must have to match this definition; null if the column is not
+     *     logged
      * @param defaultValue an SQL expression
      * @param generated    the clause that generates its values from other columns
      * @param automatic    the clause that numbers or stamps it: identity, AUTO_INCREMENT or ON UPDATE
@@ -31,7 +32,7 @@ public record SourceTable(String id, TableName name, List<Column> columns, List<
     /**
      * An index or a constraint other than a foreign key.
      *
-     * @param columns    all that it refers to
+     * @param columns    all columns that it refers to
      * @param plain      whether it is a B-tree of exactly these whole columns, in this order, over all rows
      * @param definition in the source's dialect
      */
@@ -56,7 +57,7 @@ public record SourceTable(String id, TableName name, List<Column> columns, List<
     }
 
     /**
-     * Shows that rows may have changed without a trace in the log.
+     * Values whose change shows that rows may have changed without a record in the log.
      *
      * @param file        changes when the table is rewritten, truncated or vacuumed in full
      * @param columns     changes with any ALTER of a column

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Builds one {@link TargetTable}. Expressions are carried over only between servers of one kind; whatever is left out gets a warning. */
+/** Builds one {@link TargetTable}. Expressions are copied only within one engine; each omission gets a warning. */
 final class TableDesign {
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
@@ -104,7 +104,7 @@ final class TableDesign {
     }
 
     private String collation(SourceTable.Column column) {
-        // Between MariaDB and MySQL the names differ: the table's own collation, which tells all texts apart, is used.
+        // MariaDB and MySQL name collations differently, so the table's binary collation is used between them.
         return column.collation() != null && sameKind ? " COLLATE " + column.collation() : "";
     }
 

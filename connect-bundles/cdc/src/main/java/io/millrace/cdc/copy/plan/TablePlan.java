@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How one table is copied.
+ * The plan for copying one table.
  *
  * @param layout the signature that rows of the log must have to belong to this plan
  */

@@ -6,14 +6,14 @@ import java.util.List;
  * A table as the copy creates it. Stored in the target as JSON: components can be added, but not renamed.
  *
  * @param foreignKeys added at cutover
- * @param warnings    what the source has and this table lacks
+ * @param warnings    the features of the source table that this table lacks
  */
 public record TargetTable(TableName name, List<Column> columns, List<String> key, List<Step> steps, List<Step> foreignKeys, List<Dependency> dependencies,
         SourceTable.Lineage lineage, List<String> warnings) {
 
     /**
-     * @param id       that of the source's column
-     * @param options  what follows the type in CREATE TABLE
+     * @param id       the id of the source column
+     * @param options  the clauses after the type in CREATE TABLE
      * @param position in a row of the source; -1 if the target generates the value
      * @param mask     identifies the mask; empty if there is none
      */
@@ -34,7 +34,7 @@ public record TargetTable(TableName name, List<Column> columns, List<String> key
         return columns.stream().filter(column -> column.position() >= 0).toList();
     }
 
-    /** Where the key is in a target row; all positions if the table has no key. */
+    /** Returns the key's positions in a target row; all positions if the table has no key. */
     public int[] keyPositions() {
         List<String> names = writtenColumns().stream().map(Column::name).toList();
         return (key.isEmpty() ? names : key).stream().mapToInt(names::indexOf).toArray();

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A column's type in the target, and how values get there. */
+/** A column's type in the target, and the conversion of its values. */
 record TargetType(String sql, String baseType, Conversion conversion) {
 
     private static final Pattern ARGUMENTS = Pattern.compile("\\(\\d+(,-?\\d+)?\\)");
@@ -17,7 +17,7 @@ record TargetType(String sql, String baseType, Conversion conversion) {
         return of(sql, Conversion.NONE);
     }
 
-    /** The same type between servers of one kind, else the closest one that loses nothing. */
+    /** Returns the same type for the same engine, and otherwise the closest lossless type. */
     static TargetType of(SourceTable.Column column, boolean inKey, Engine source, Engine target) throws UnsupportedTableException {
         if (source == Engine.POSTGRESQL ? target == source : target != Engine.POSTGRESQL) {
             return source == target ? new TargetType(column.type(), column.baseType(), Conversion.NONE) : betweenMariadbAndMysql(column);

@@ -23,7 +23,7 @@ final class PgOutput {
         List<TableName> of(String tableId) throws SQLException;
     }
 
-    /** @param masks null if the rules do not fit the columns, so that no value may be passed on */
+    /** @param masks null if the rules do not match the columns, in which case no value may be emitted */
     private record Relation(String id, String layout, List<Mask> masks, BitSet identity) {}
 
     private final Rules rules;
@@ -94,7 +94,7 @@ final class PgOutput {
                 before = tuple(message, relation, new BitSet(0));
             }
         }
-        // The old row has the large values of the replica identity in full.
+        // The old row contains the TOAST values of the replica identity in full.
         for (int i = omitted.nextSetBit(0); i >= 0 && before != null; i = omitted.nextSetBit(i + 1)) {
             if (relation.identity().get(i)) {
                 after[i] = before[i];

@@ -213,7 +213,7 @@ final class PostgresCatalog {
             return "it is unlogged; run ALTER TABLE " + quoted + " SET LOGGED, or exclude it";
         } else if (!identified) {
             return (deferrableKey ? "its primary key is deferrable" : "it has no primary key or replica identity")
-                    + ", so the log cannot say which row changed; run ALTER TABLE " + quoted + " REPLICA IDENTITY FULL, use --set-replica-identity, or exclude it";
+                    + ", so the WAL does not identify changed rows; run ALTER TABLE " + quoted + " REPLICA IDENTITY FULL, use --set-replica-identity, or exclude it";
         } else if (!row.getBoolean(9)) {
             return "the user may not read it; grant SELECT on it and USAGE on its schema";
         } else if (!row.getBoolean(10)) {

@@ -100,7 +100,7 @@ final class PostgresSource implements Source {
             try {
                 database.connect(connections, true).close();
             } catch (SQLException e) {
-                problems.add("no replication connection (" + Sql.reason(e) + "); run ALTER ROLE " + row.getString(7) + " REPLICATION");
+                problems.add("cannot open a replication connection (" + Sql.reason(e) + "); run ALTER ROLE " + row.getString(7) + " REPLICATION");
             }
         });
         return problems;
@@ -152,7 +152,7 @@ final class PostgresSource implements Source {
         }
     }
 
-    /** Publishing a table without a replica identity would make the server refuse its updates and deletes. */
+    /** Publishing a table without a replica identity would make the server reject its updates and deletes. */
     private boolean hasIdentity(String tableId) throws SQLException {
         for (SourceTable table : PostgresCatalog.read(sql, name, tableId, false)) {
             if (table.hasRows() && table.identity().isEmpty()) {

@@ -172,7 +172,7 @@ final class PostgresTarget implements Target {
         return runAll(next.steps().stream().filter(step -> step.phase() == Phase.BEFORE_ROWS).toList());
     }
 
-    /** The table is empty. A column that the user dropped from the target comes back; one that the user added stays. */
+    /** Alters the empty table. A column that the user dropped from the target is restored; an added one is kept. */
     private void alterColumns(TargetTable previous, TargetTable next) throws SQLException {
         String alter = "ALTER TABLE " + ENGINE.quote(next.name()) + " ";
         Set<String> present = Set.copyOf(sql.list("SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped",
@@ -180,7 +180,7 @@ final class PostgresTarget implements Target {
         Map<String, TargetTable.Column> wanted = next.columns().stream().collect(Collectors.toMap(TargetTable.Column::id, column -> column));
         boolean changed = !previous.columns().equals(next.columns());
         Map<String, TargetTable.Column> kept = new HashMap<>();
-        // Generated columns go first and come back last, because they pin the columns that they use.
+        // Generated columns are dropped first and added last, because they depend on other columns.
         for (TargetTable.Column old : previous.columns().stream().sorted(Comparator.comparing(column -> column.position() >= 0)).toList()) {
             TargetTable.Column now = wanted.get(old.id());
             if (now == null || (changed && Math.min(old.position(), now.position()) < 0)) {
@@ -270,7 +270,7 @@ final class PostgresTarget implements Target {
         String name = ENGINE.quote(table.name());
         List<TargetTable.Column> key = keyColumns(table);
         if (table.key().isEmpty()) {
-            // Not every type has an equality operator, and 1.0 equals 1.00; the text tells all values apart.
+            // Compare as text: not every type has an equality operator, and 1.0 equals 1.00.
             String equal = key.stream().map(column -> "ROW(" + ENGINE.quote(column.name()) + ")::text = ROW(?::text::" + column.type() + ")::text")
                     .collect(Collectors.joining(" AND "));
             int deleted = 0;

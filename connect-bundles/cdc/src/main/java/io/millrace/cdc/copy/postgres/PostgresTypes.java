@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The user-defined types of a database, as far as tables use them, and how to create them elsewhere. */
+/** The user-defined types that a database's tables use, and the DDL to create them elsewhere. */
 final class PostgresTypes {
 
     private static final long FIRST_USER_OID = 16384;
@@ -41,7 +41,7 @@ final class PostgresTypes {
         this.sql = sql;
     }
 
-    /** A type that cannot be created, such as a table's row type, is left out: the target must have it. */
+    /** Omits types that cannot be created, such as a table's row type; the target must already have them. */
     List<Dependency> dependencies(long oid) throws SQLException {
         if (oid < FIRST_USER_OID) {
             return List.of();
