@@ -5,7 +5,7 @@ import io.debezium.data.Envelope.Operation;
 import io.debezium.pipeline.spi.OffsetContext;
 import io.debezium.pipeline.spi.Partition;
 import io.debezium.util.Clock;
-import io.millrace.cdc.type.SureStruct;
+import io.millrace.cdc.type.UncheckedStruct;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.data.Struct;
@@ -35,7 +35,7 @@ public final class SnapshotChangeRecordEmitter<P extends Partition> extends Rela
         Struct after = table.valueFromColumnData(row);
         Instant now = getClock().currentTimeAsInstant();
         long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
-        SureStruct record = new SureStruct(table.getEnvelopeSchema().schema()).set(FieldName.OPERATION, Operation.READ.code()).set(FieldName.AFTER, after)
+        UncheckedStruct record = new UncheckedStruct(table.getEnvelopeSchema().schema()).set(FieldName.OPERATION, Operation.READ.code()).set(FieldName.AFTER, after)
                 .set(FieldName.SOURCE, getOffset().getSourceInfo()).set(FieldName.TIMESTAMP, now.toEpochMilli()).set(FieldName.TIMESTAMP_US, nanos / 1_000)
                 .set(FieldName.TIMESTAMP_NS, nanos);
         receiver.changeRecord(getPartition(), table, Operation.READ, key, record, getOffset(), null);

@@ -18,7 +18,7 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 final class AddedRows {
 
     private final PostgresConnectorTask snapshot = new PostgresConnectorTask();
-    private final Notices notices = Notices.of(snapshot);
+    private final SnapshotNotifications notices = SnapshotNotifications.of(snapshot);
     private final Map<String, String> settings;
     private final Map<String, ?> partition;
     private final Map<String, ?> position;
@@ -36,8 +36,8 @@ final class AddedRows {
         settings.put("table.include.list", prepared.rows().stream().map(Table.Name::pattern).collect(Collectors.joining(",")));
         settings.put("snapshot.mode", "initial_only");
         settings.put("heartbeat.interval.ms", "0");
-        settings.put("notification.enabled.channels", Notices.NAME);
-        snapshot.initialize(Beginning.of(context, settings));
+        settings.put("notification.enabled.channels", SnapshotNotifications.NAME);
+        snapshot.initialize(TaskContexts.withoutOffsets(context, settings));
         ColumnConverter.start(settings, () -> snapshot.start(settings));
     }
 
@@ -64,6 +64,6 @@ final class AddedRows {
     }
 
     void stop() {
-        Stopping.stop(snapshot);
+        TaskStopper.stop(snapshot);
     }
 }

@@ -136,7 +136,7 @@ final class CaptureConfig {
     private static void addChannels(Map<String, String> result) {
         String signals = result.getOrDefault(SIGNALS, result.containsKey("signal.data.collection") ? "source" : "");
         result.put(SIGNALS, signals.isBlank() ? StreamSignals.NAME : signals + "," + StreamSignals.NAME);
-        result.merge("notification.enabled.channels", Notices.NAME, (others, own) -> others + "," + own);
+        result.merge("notification.enabled.channels", SnapshotNotifications.NAME, (others, own) -> others + "," + own);
     }
 
     static CaptureName name(Map<String, String> debezium) {

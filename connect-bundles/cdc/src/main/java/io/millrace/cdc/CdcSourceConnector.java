@@ -24,7 +24,7 @@ public final class CdcSourceConnector extends SourceConnector {
 
     private final PostgresConnector debezium = new PostgresConnector();
     private Map<String, String> properties = Map.of();
-    private SlotWatch watch;
+    private SlotMonitor watch;
 
     @Override
     public void start(Map<String, String> given) {
@@ -32,7 +32,7 @@ public final class CdcSourceConnector extends SourceConnector {
         properties = CaptureConfig.toDebezium(given, Cluster.id());
         debezium.initialize(context());
         debezium.start(properties);
-        watch = CaptureConfig.streams(properties) ? SlotWatch.start(properties) : null;
+        watch = CaptureConfig.streams(properties) ? SlotMonitor.start(properties) : null;
     }
 
     @Override
@@ -74,12 +74,12 @@ public final class CdcSourceConnector extends SourceConnector {
      */
     public AutoCloseable connectorRests(Map<String, String> given) {
         Map<String, String> resting = CaptureConfig.toDebezium(given, Cluster.id());
-        return CaptureConfig.streams(resting) ? SlotWatch.start(resting) : () -> { };
+        return CaptureConfig.streams(resting) ? SlotMonitor.start(resting) : () -> { };
     }
 
     /** What the connector captures, what it has made on the server, what its task does and what it was last told by Debezium. */
     public Map<String, Object> connectorDetails(Map<String, String> given) {
-        return Details.of(CaptureConfig.toDebezium(given, Cluster.id()));
+        return ConnectorDetails.of(CaptureConfig.toDebezium(given, Cluster.id()));
     }
 
     /**

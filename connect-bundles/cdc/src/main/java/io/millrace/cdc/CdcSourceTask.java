@@ -1,7 +1,7 @@
 package io.millrace.cdc;
 
 import io.debezium.connector.postgresql.PostgresConnectorTask;
-import io.millrace.cdc.stream.PromptTask;
+import io.millrace.cdc.stream.LowLatencyTask;
 import io.millrace.cdc.type.ColumnConverter;
 import io.millrace.cdc.type.RowRecords;
 import java.util.HashMap;
@@ -34,12 +34,12 @@ public final class CdcSourceTask extends SourceTask {
     private final AtomicLong uncommitted = new AtomicLong();
     private Map<String, String> properties;
     private Heartbeats heartbeats;
-    private Stall stall;
+    private StallDetector stall;
     private Preparation.Prepared prepared;
     /** What came last; null if nothing has. */
     private SourceRecord latest;
     // Set by the polling thread, read by those that commit and stop.
-    private volatile PostgresConnectorTask debezium = new PromptTask();
+    private volatile PostgresConnectorTask debezium = new LowLatencyTask();
     private volatile RunningCapture running;
     private volatile AddedRows added;
     private volatile boolean begun;
@@ -50,13 +50,13 @@ public final class CdcSourceTask extends SourceTask {
     public void start(Map<String, String> given) {
         properties = given;
         heartbeats = Heartbeats.of(given);
-        running = RunningCapture.begin(CaptureConfig.name(given).connector());
+        running = RunningCapture.register(CaptureConfig.name(given).connector());
         try {
             begin();
         } catch (RetriableException e) {
             LOG.warn("{}; retrying every {} s", e.getMessage(), PAUSE_SECONDS);
         } catch (RuntimeException e) {
-            running.end();
+            running.unregister();
             throw e;
         }
     }
@@ -64,32 +64,32 @@ public final class CdcSourceTask extends SourceTask {
     private void begin() {
         Map<String, String> partition = Map.of("server", properties.get("topic.prefix"));
         prepared = Preparation.of(properties, new Position(context.offsetStorageReader().offset(partition)));
-        properties = SnapshotMode.begun(properties);
+        properties = SnapshotMode.forRestart(properties);
         running.warnings().conditions(prepared.warnings());
         // An idle server sends something only if the heartbeat writes to it, which a standby does not allow.
-        stall = prepared.debezium().getOrDefault("heartbeat.action.query", "").isBlank() ? new Stall(0) : Stall.of(properties);
-        MetricNames.take(CaptureConfig.name(properties).connector(), prepared.debezium());
+        stall = prepared.debezium().getOrDefault("heartbeat.action.query", "").isBlank() ? new StallDetector(0) : StallDetector.of(properties);
+        MetricNames.register(CaptureConfig.name(properties).connector(), prepared.debezium());
         if (prepared.rows().isEmpty()) {
             readChanges();
         } else {
             LOG.info("taking a snapshot of {} before streaming changes", prepared.rows());
             added = new AddedRows(context, prepared, partition);
-            running.prepares("reads a snapshot of " + prepared.rows());
+            running.setPhase("reads a snapshot of " + prepared.rows());
         }
     }
 
     private void readChanges() {
         Preparation.Prepared begins = prepared;
         // Debezium reads its position again after an interruption.
-        debezium.initialize(Beginning.from(context, stored -> committed && !(begins.again() && begins.stored().offset().equals(stored)) ? stored : begins.position().offset()));
+        debezium.initialize(TaskContexts.withMappedOffsets(context, stored -> committed && !(begins.again() && begins.stored().offset().equals(stored)) ? stored : begins.position().offset()));
         begun = true;
         ColumnConverter.start(prepared.debezium(), () -> debezium.start(prepared.debezium()));
-        running.reads(debezium);
+        running.setDebeziumTask(debezium);
     }
 
     @Override
     public List<SourceRecord> poll() throws InterruptedException {
-        running.requireWanted();
+        running.throwIfFailed();
         List<SourceRecord> polled = next();
         // While it is stopped, something may be lacking before these.
         if (polled == null || stopping.getCount() == 0) {
@@ -120,7 +120,7 @@ public final class CdcSourceTask extends SourceTask {
             if (!begun) {
                 return null;
             }
-        } else if (running.isOutdated()) {
+        } else if (running.isRestartRequested()) {
             beginAgain();
             return null;
         }
@@ -130,7 +130,7 @@ public final class CdcSourceTask extends SourceTask {
         } catch (RetriableException e) {
             if (latest != null && (new Position(new HashMap<>(latest.sourceOffset())).isInterrupted(prepared.debezium()) || SnapshotMode.of(prepared.debezium()).eachStart())) {
                 // Debezium would make another snapshot, and not tell of rows that are deleted until then.
-                running.outdate();
+                running.requestRestart();
             }
             // Debezium says what it wanted to do, and only below what is in the way.
             Throwable cause = e;
@@ -139,7 +139,7 @@ public final class CdcSourceTask extends SourceTask {
             }
             throw new RetriableException("cannot read changes from " + Sql.address(properties) + ": " + cause.getMessage(), e);
         }
-        stall.polled(changes != null && !changes.isEmpty(), System.nanoTime() / 1_000_000, Sql.address(properties));
+        stall.onPoll(changes != null && !changes.isEmpty(), System.nanoTime() / 1_000_000, Sql.address(properties));
         // The runtime takes null for "nothing yet"; Debezium says it with an empty list.
         return changes == null || changes.isEmpty() ? null : withoutTruncates(heartbeats.withoutTopic(changes));
     }
@@ -180,8 +180,8 @@ public final class CdcSourceTask extends SourceTask {
             return;
         }
         begun = false;
-        Stopping.stop(debezium);
-        debezium = new PromptTask();
+        TaskStopper.stop(debezium);
+        debezium = new LowLatencyTask();
         begin();
     }
 
@@ -211,7 +211,7 @@ public final class CdcSourceTask extends SourceTask {
         stopping.countDown();
         RunningCapture ended = running;
         if (ended != null) {
-            ended.end();
+            ended.unregister();
             MetricNames.release(CaptureConfig.name(properties).connector());
         }
         AddedRows rows = added;
@@ -219,7 +219,7 @@ public final class CdcSourceTask extends SourceTask {
             rows.stop();
         }
         if (begun) {
-            Stopping.stop(debezium);
+            TaskStopper.stop(debezium);
         }
         Drivers.deregister();
     }

@@ -16,7 +16,7 @@ public final class MetricNames {
     private MetricNames() {}
 
     /** @param debezium the settings of a connector that is about to start; may be modified */
-    public static void take(String connector, Map<String, String> debezium) {
+    public static void register(String connector, Map<String, String> debezium) {
         String prefix = debezium.getOrDefault("topic.prefix", "");
         PREFIXES.put(connector, prefix);
         if (PREFIXES.entrySet().stream().anyMatch(other -> !other.getKey().equals(connector) && other.getValue().equals(prefix))) {

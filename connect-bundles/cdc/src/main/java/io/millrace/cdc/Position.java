@@ -20,7 +20,7 @@ record Position(Map<String, Object> offset) {
     /** Whether the first snapshot was interrupted when some of its rows had been stored. */
     boolean isInterrupted(Map<String, String> debezium) {
         return offset != null && offset.get("snapshot") != null && !LATER_SNAPSHOTS.contains(offset.get("snapshot").toString()) && !Boolean.TRUE.equals(offset.get(COMPLETED))
-                && (takesRows(debezium) || SnapshotMode.of(debezium).own());
+                && (takesRows(debezium) || SnapshotMode.of(debezium).custom());
     }
 
     /** The same place in the server's log, from which changes are read as soon as all rows are there. */

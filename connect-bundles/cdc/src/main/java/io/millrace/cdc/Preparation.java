@@ -96,13 +96,13 @@ final class Preparation {
                 if (again) {
                     position = position.afterSnapshot();
                 } else {
-                    LOG.warn(SnapshotMode.anew(name.connector(), (position.isInterrupted(properties) ? "its initial snapshot was interrupted, and " : "") + obstacle));
+                    LOG.warn(SnapshotMode.resnapshotWarning(name.connector(), (position.isInterrupted(properties) ? "its initial snapshot was interrupted, and " : "") + obstacle));
                     position = new Position(null);
                 }
             }
             secureSlot(connection);
         } else if (position.isInterrupted(properties)) {
-            LOG.warn(SnapshotMode.anew(name.connector(), "its snapshot was interrupted, and its snapshot.mode does not stream changes"));
+            LOG.warn(SnapshotMode.resnapshotWarning(name.connector(), "its snapshot was interrupted, and its snapshot.mode does not stream changes"));
         }
         if (position.none() || position.beginsWithSnapshot(properties)) {
             ServerChanges.of(connection, properties, publication, selection).forEach(change -> LOG.info("connector {} at {}: {}", name.connector(), Sql.address(properties), change));
@@ -123,7 +123,7 @@ final class Preparation {
         }
         Set<Table.Name> all = selection.tables().stream().map(Table::name).collect(Collectors.toCollection(LinkedHashSet::new));
         Writers.awaitEnd(connection, all.stream().filter(table -> added.contains(table) || !publication.everything() && !publication.covered().contains(table)).toList());
-        return new Prepared(SnapshotMode.begun(selection.debezium()), all, added, true, stored, position, selection.warnings());
+        return new Prepared(SnapshotMode.forRestart(selection.debezium()), all, added, true, stored, position, selection.warnings());
     }
 
     /**
@@ -213,7 +213,7 @@ final class Preparation {
         Optional<ReplicationSlot> found = ReplicationSlot.awaitFree(connection, slotName, FORMER_READER);
         boolean goesOn = position.goesOn(properties) && GOES_ON_ONLY.contains(properties.getOrDefault("snapshot.mode", "initial"));
         if (!goesOn && position.goesOn(properties) && Position.takesRows(properties) && found.filter(slot -> !slot.lost()).isEmpty()) {
-            LOG.warn(SnapshotMode.anew(name.connector(), "replication slot " + slotName + " no longer exists or has lost changes"));
+            LOG.warn(SnapshotMode.resnapshotWarning(name.connector(), "replication slot " + slotName + " no longer exists or has lost changes"));
         }
         if (found.isEmpty()) {
             if (goesOn) {
@@ -257,7 +257,7 @@ final class Preparation {
         if (!CaptureConfig.beginsAnew(properties)) {
             throw new ConnectException(what + "; " + anew(before) + ", or set " + CaptureConfig.ON_LOST + "=snapshot");
         }
-        LOG.warn(SnapshotMode.anew(name.connector(), what + " (" + CaptureConfig.ON_LOST + "=snapshot)"));
+        LOG.warn(SnapshotMode.resnapshotWarning(name.connector(), what + " (" + CaptureConfig.ON_LOST + "=snapshot)"));
         position = new Position(null);
     }
 

@@ -14,61 +14,61 @@ import org.apache.kafka.connect.errors.ConnectException;
 final class RunningCapture {
 
     /** Keyed by connector name. */
-    private static final Map<String, RunningCapture> ALL = new ConcurrentHashMap<>();
+    private static final Map<String, RunningCapture> RUNNING = new ConcurrentHashMap<>();
 
     private final String connector;
     private final Warnings warnings = new Warnings();
     private volatile BaseSourceTask<?, ?> debezium;
     private volatile String phase = "waits for the server";
     private volatile String failure;
-    private volatile boolean outdated;
+    private volatile boolean restartRequested;
 
     private RunningCapture(String connector) {
         this.connector = connector;
     }
 
-    static RunningCapture begin(String connector) {
+    static RunningCapture register(String connector) {
         RunningCapture capture = new RunningCapture(connector);
-        ALL.put(connector, capture);
+        RUNNING.put(connector, capture);
         return capture;
     }
 
     static Optional<RunningCapture> find(String connector) {
-        return Optional.ofNullable(ALL.get(connector));
+        return Optional.ofNullable(RUNNING.get(connector));
     }
 
     Warnings warnings() {
         return warnings;
     }
 
-    void end() {
-        ALL.remove(connector, this);
+    void unregister() {
+        RUNNING.remove(connector, this);
         debezium = null;
     }
 
     // --- called by the task
 
     /** @param description the phase of a task whose Debezium task is not running */
-    void prepares(String what) {
-        phase = what;
+    void setPhase(String description) {
+        phase = description;
         debezium = null;
-        outdated = false;
+        restartRequested = false;
     }
 
-    void reads(BaseSourceTask<?, ?> reader) {
+    void setDebeziumTask(BaseSourceTask<?, ?> reader) {
         debezium = reader;
-        outdated = false;
+        restartRequested = false;
     }
 
     /** @throws ConnectException if {@link #fail} was called */
-    void requireWanted() {
+    void throwIfFailed() {
         if (failure != null) {
             throw new ConnectException(failure);
         }
     }
 
-    boolean isOutdated() {
-        return outdated;
+    boolean isRestartRequested() {
+        return restartRequested;
     }
 
     // --- called by other threads
@@ -78,49 +78,49 @@ final class RunningCapture {
         if (reader == null) {
             return phase;
         }
-        Notices notices = Notices.of(reader);
-        return notices.readsRows() ? "reads the initial snapshot" : notices.incremental() ? "reads changes and an incremental snapshot" : "reads changes";
+        SnapshotNotifications notifications = SnapshotNotifications.of(reader);
+        return notifications.isInitialSnapshotRunning() ? "reads the initial snapshot" : notifications.isIncrementalSnapshotRunning() ? "reads changes and an incremental snapshot" : "reads changes";
     }
 
-    List<Map<String, Object>> notices() {
+    List<Map<String, Object>> notifications() {
         BaseSourceTask<?, ?> reader = debezium;
-        return reader == null ? List.of() : Notices.of(reader).latest();
+        return reader == null ? List.of() : SnapshotNotifications.of(reader).recent();
     }
 
     /** Whether an incremental snapshot is running or requested. */
-    boolean readsAskedRows() {
+    boolean hasIncrementalSnapshot() {
         BaseSourceTask<?, ?> reader = debezium;
-        return reader != null && (StreamSignals.of(reader).isWaiting() || Notices.of(reader).incremental());
+        return reader != null && (StreamSignals.of(reader).hasPending() || SnapshotNotifications.of(reader).isIncrementalSnapshotRunning());
     }
 
     /** Whether the task is streaming changes with the current set of tables. */
-    boolean readsChanges() {
+    boolean isStreaming() {
         BaseSourceTask<?, ?> reader = debezium;
-        return reader != null && !outdated && !Notices.of(reader).readsRows();
+        return reader != null && !restartRequested && !SnapshotNotifications.of(reader).isInitialSnapshotRunning();
     }
 
-    int fulfilledWishes() {
+    int completedSnapshots() {
         BaseSourceTask<?, ?> reader = debezium;
-        return reader == null ? 0 : Notices.of(reader).completed();
+        return reader == null ? 0 : SnapshotNotifications.of(reader).completedSnapshots();
     }
 
     /** Makes the task fail at its next poll. */
-    void fail(String why) {
-        failure = why;
+    void fail(String reason) {
+        failure = reason;
     }
 
     /** Releases the slot of a paused task, which does not poll and so does not notice that it has failed. */
     void stopReading() {
         BaseSourceTask<?, ?> reader = debezium;
         if (failure != null && reader != null) {
-            prepares("has lost its replication slot");
+            setPhase("has lost its replication slot");
             reader.stop();
         }
     }
 
     /** Makes the task restart from its current offset, because the captured tables have changed. */
-    void outdate() {
-        outdated = true;
+    void requestRestart() {
+        restartRequested = true;
     }
 
     /**
@@ -131,13 +131,13 @@ final class RunningCapture {
      * @return the signal's id
      * @throws ConnectException if the task cannot accept signals yet
      */
-    String signal(String type, String data, long place) {
+    String signal(String type, String data, long lsn) {
         BaseSourceTask<?, ?> reader = debezium;
         if (reader == null) {
             throw new ConnectException("connector " + connector + " is not streaming changes yet: it " + phase() + "; retry later");
         }
         String id = UUID.randomUUID().toString();
-        StreamSignals.of(reader).send(new SignalRecord(id, type, data, Map.of()), place);
+        StreamSignals.of(reader).send(new SignalRecord(id, type, data, Map.of()), lsn);
         return id;
     }
 }

@@ -84,7 +84,7 @@ record Selection(List<Table> tables, List<Table> leaves, SequencedMap<Table.Name
         if (tables.isEmpty()) {
             throw new ConnectException("no table can be captured: " + told(leftOut));
         }
-        OwnRows.configure(tables, debezium);
+        ParentOnlyQuery.configure(tables, debezium);
         return new Selection(tables, tables.stream().flatMap(table -> all.leaves(table).stream()).toList(), leftOut, debezium);
     }
 

@@ -25,8 +25,8 @@ final class Signal {
     private static final String CONDITIONS = "additional-conditions";
     private static final Set<String> TYPES = Set.of("execute-snapshot", "stop-snapshot", "pause-snapshot", "resume-snapshot", "log");
     /** The current LSN. The WAL up to it contains every schema change that queries can see now. */
-    private static final String PLACE = "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'::pg_lsn)::text";
-    private static final Duration NUDGE = Duration.ofMillis(300);
+    private static final String CURRENT_LSN = "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'::pg_lsn)::text";
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(300);
 
     private Signal() {}
 
@@ -39,30 +39,30 @@ final class Signal {
         if (!TYPES.contains(type)) {
             throw new ConfigException("unknown signal type " + type + "; use one of " + TYPES.stream().sorted().collect(Collectors.joining(", ")));
         }
-        Object given = signal.getOrDefault("data", Map.of());
-        if (!(given instanceof Map<?, ?> plain)) {
+        Object rawData = signal.getOrDefault("data", Map.of());
+        if (!(rawData instanceof Map<?, ?> fields)) {
             throw new ConfigException("data must be an object, such as {\"data-collections\": [\"public.orders\"]}");
         }
-        Map<Object, Object> data = new LinkedHashMap<>(plain);
+        Map<Object, Object> data = new LinkedHashMap<>(fields);
         CaptureName name = CaptureConfig.name(properties);
         RunningCapture running = RunningCapture.find(name.connector())
                 .orElseThrow(() -> new ConnectException("connector " + name.connector() + " has no running task; start it first"));
-        try (PostgresConnection opened = Sql.connect(properties)) {
-            long place = 0;
+        try (PostgresConnection postgres = Sql.connect(properties)) {
+            long lsn = 0;
             if (type.equals("execute-snapshot")) {
-                place = Long.parseLong(Sql.text(opened.connection(), PLACE));
+                lsn = Long.parseLong(Sql.text(postgres.connection(), CURRENT_LSN));
                 data.putIfAbsent("type", "incremental");
-                Selection selection = ServerCheck.selection(opened.connection(), properties, Publication.of(opened.connection(), properties.get("publication.name")));
-                List<Table.Name> tables = tables(data.get(TABLES), selection, Tables.of(opened.connection()), properties);
+                Selection selection = ServerCheck.selection(postgres.connection(), properties, Publication.of(postgres.connection(), properties.get("publication.name")));
+                List<Table.Name> tables = tables(data.get(TABLES), selection, Tables.of(postgres.connection()), properties);
                 // Debezium takes the first condition for a table, so the user's come first.
-                List<Object> conditions = new ArrayList<>(data.get(CONDITIONS) instanceof List<?> own ? own : List.of());
-                if (conditions.addAll(OwnRows.conditions(selection.tables()).toList())) {
+                List<Object> conditions = new ArrayList<>(data.get(CONDITIONS) instanceof List<?> userConditions ? userConditions : List.of());
+                if (conditions.addAll(ParentOnlyQuery.conditions(selection.tables()).toList())) {
                     data.put(CONDITIONS, conditions);
                 }
                 data.put(TABLES, tables.stream().map(Table.Name::pattern).toList());
             }
-            String id = running.signal(type, JSON.writeValueAsString(data), place);
-            Thread.ofVirtual().name("capture-snapshot-heartbeats-" + name.connector()).start(() -> nudge(properties, running));
+            String id = running.signal(type, JSON.writeValueAsString(data), lsn);
+            Thread.ofVirtual().name("capture-snapshot-heartbeats-" + name.connector()).start(() -> writeHeartbeats(properties, running));
             return Map.of("id", id, "type", type);
         } catch (SQLException e) {
             throw new ConnectException("cannot query " + Sql.address(properties) + ": " + e.getMessage(), e);
@@ -71,12 +71,12 @@ final class Signal {
         }
     }
 
-    private static List<Table.Name> tables(Object wanted, Selection selection, Tables all, Map<String, String> properties) {
+    private static List<Table.Name> tables(Object requested, Selection selection, Tables all, Map<String, String> properties) {
         List<Table.Name> captured = selection.tables().stream().map(Table::name).toList();
-        if (wanted == null) {
+        if (requested == null) {
             return captured;
         }
-        String list = wanted instanceof List<?> names ? names.stream().map(String::valueOf).collect(Collectors.joining(",")) : wanted.toString();
+        String list = requested instanceof List<?> names ? names.stream().map(String::valueOf).collect(Collectors.joining(",")) : requested.toString();
         Set<Table.Name> named = TableList.of(list, properties.get("database.dbname"), all).named();
         for (Table.Name table : named) {
             if (!captured.contains(table)) {
@@ -93,15 +93,15 @@ final class Signal {
      * Writes heartbeats while the snapshot runs. Debezium reads the next chunk only when it receives a change, so on an
      * idle server it would wait for each regular heartbeat.
      */
-    private static void nudge(Map<String, String> properties, RunningCapture running) {
-        try (PostgresConnection opened = Sql.connect(properties)) {
-            if (Sql.isTrue(opened.connection(), Publication.STANDBY)) {
+    private static void writeHeartbeats(Map<String, String> properties, RunningCapture running) {
+        try (PostgresConnection postgres = Sql.connect(properties)) {
+            if (Sql.isTrue(postgres.connection(), Publication.STANDBY)) {
                 return;
             }
-            int begins = 20;
-            for (int i = 0; i < begins || running.readsAskedRows(); i++) {
-                Sql.run(opened.connection(), CaptureConfig.HEARTBEAT_QUERY);
-                Thread.sleep(NUDGE);
+            int minHeartbeats = 20;
+            for (int i = 0; i < minHeartbeats || running.hasIncrementalSnapshot(); i++) {
+                Sql.run(postgres.connection(), CaptureConfig.HEARTBEAT_QUERY);
+                Thread.sleep(HEARTBEAT_INTERVAL);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

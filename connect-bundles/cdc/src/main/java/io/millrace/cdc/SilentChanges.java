@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
 final class SilentChanges {
 
     private static final Logger LOG = LoggerFactory.getLogger(SilentChanges.class);
-    private static final String AGAIN = "rows to come again: ";
+    private static final String PENDING_PREFIX = "rows to come again: ";
     /** The number of checks after which a snapshot that has neither started nor completed is requested again. */
-    private static final int PATIENCE = 4;
+    private static final int MAX_CHECKS = 4;
 
     private final Map<String, String> properties;
     private final String connector;
     /** The task that the snapshot was requested from, and its count of completed snapshots at that time. */
-    private RunningCapture asked;
-    private int fulfilled;
-    private int looks;
-    private boolean come;
+    private RunningCapture requestedFrom;
+    private int completedBefore;
+    private int checks;
+    private boolean completed;
 
     SilentChanges(Map<String, String> properties) {
         this.properties = properties;
@@ -42,8 +42,8 @@ final class SilentChanges {
 
     /** Adds notes for tables that have none, so that DDL before the first check is detected. */
     static List<String> withNewTables(Connection connection, List<String> notes, Selection selection) throws SQLException {
-        Set<String> withColumns = notes.stream().map(TableColumns::read).filter(Objects::nonNull).map(Map.Entry::getKey).collect(Collectors.toSet());
-        Set<String> withParts = notes.stream().map(TableParts::read).filter(Objects::nonNull).map(Map.Entry::getKey).collect(Collectors.toSet());
+        Set<String> withColumns = notes.stream().map(TableColumns::parse).filter(Objects::nonNull).map(Map.Entry::getKey).collect(Collectors.toSet());
+        Set<String> withParts = notes.stream().map(TableParts::parse).filter(Objects::nonNull).map(Map.Entry::getKey).collect(Collectors.toSet());
         Map<Table.Name, TableColumns> columns = TableColumns.of(connection);
         Tables all = Tables.of(connection);
         List<String> lines = new ArrayList<>(notes);
@@ -59,8 +59,8 @@ final class SilentChanges {
     }
 
     /** @return whether another check is needed even if the catalog does not change */
-    boolean look(Connection connection, RunningCapture running, Publication publication, Selection selection) throws SQLException {
-        if (!running.readsChanges() || !publication.changeable() || !publication.awaited(selection).isEmpty()) {
+    boolean check(Connection connection, RunningCapture running, Publication publication, Selection selection) throws SQLException {
+        if (!running.isStreaming() || !publication.changeable() || !publication.awaited(selection).isEmpty()) {
             return true;
         }
         if (Sql.isTrue(connection, Publication.STANDBY)) {
@@ -69,54 +69,54 @@ final class SilentChanges {
         }
         Map<String, TableColumns> known = new LinkedHashMap<>();
         Map<String, TableParts> knownParts = new LinkedHashMap<>();
-        Set<String> again = new LinkedHashSet<>();
+        Set<String> pending = new LinkedHashSet<>();
         for (String line : publication.notes()) {
-            Map.Entry<String, TableColumns> columns = TableColumns.read(line);
-            Map.Entry<String, TableParts> parts = TableParts.read(line);
+            Map.Entry<String, TableColumns> columns = TableColumns.parse(line);
+            Map.Entry<String, TableParts> parts = TableParts.parse(line);
             if (parts != null) {
                 knownParts.put(parts.getKey(), parts.getValue());
             } else if (columns != null) {
                 known.put(columns.getKey(), columns.getValue());
-            } else if (line.startsWith(AGAIN)) {
-                again.add(line.substring(AGAIN.length()));
+            } else if (line.startsWith(PENDING_PREFIX)) {
+                pending.add(line.substring(PENDING_PREFIX.length()));
             }
         }
-        if (hasCome(running)) {
-            again.clear();
-            asked = null;
+        if (isSnapshotComplete(running)) {
+            pending.clear();
+            requestedFrom = null;
         }
-        Map<Table.Name, TableColumns> now = TableColumns.of(connection);
-        now.keySet().retainAll(selection.tables().stream().map(Table::name).toList());
-        boolean more = false;
-        for (Map.Entry<Table.Name, TableColumns> table : now.entrySet()) {
+        Map<Table.Name, TableColumns> current = TableColumns.of(connection);
+        current.keySet().retainAll(selection.tables().stream().map(Table::name).toList());
+        boolean added = false;
+        for (Map.Entry<Table.Name, TableColumns> table : current.entrySet()) {
             TableColumns before = known.get(table.getKey().quoted());
             if (before != null && table.getValue().changesRows(before)) {
                 LOG.info("connector {} takes a new snapshot of {}: a column change has changed its rows", connector, table.getKey().quoted());
-                more |= again.add(table.getKey().quoted());
+                added |= pending.add(table.getKey().quoted());
                 // A snapshot in progress may have read the old rows.
-                asked = null;
+                requestedFrom = null;
             }
         }
         Tables all = Tables.of(connection);
         for (Table table : selection.tables()) {
             if (gainedRows(connection, running, table, all, knownParts.remove(table.name().quoted()))) {
                 LOG.info("connector {} takes a new snapshot of {}: a partition with rows was attached", connector, table.name().quoted());
-                more |= again.add(table.name().quoted());
-                asked = null;
+                added |= pending.add(table.name().quoted());
+                requestedFrom = null;
             }
         }
         all.all().keySet().forEach(table -> knownParts.remove(table.quoted()));
         knownParts.keySet().forEach(table -> running.warnings().add(Warnings.rowsRemain("table " + table + " was dropped or renamed")));
-        again.retainAll(selection.tables().stream().map(table -> table.name().quoted()).collect(Collectors.toSet()));
-        List<String> notes = Stream.of(again.stream().map(table -> AGAIN + table), now.entrySet().stream().map(table -> table.getValue().line(table.getKey())),
+        pending.retainAll(selection.tables().stream().map(table -> table.name().quoted()).collect(Collectors.toSet()));
+        List<String> notes = Stream.of(pending.stream().map(table -> PENDING_PREFIX + table), current.entrySet().stream().map(table -> table.getValue().line(table.getKey())),
                 selection.tables().stream().map(table -> TableParts.of(table, all).line(table.name()))).flatMap(lines -> lines).toList();
         if (!notes.equals(publication.notes())) {
             Sql.run(connection, Publication.commented(publication.name(), Publication.comment(publication.mark(), List.of(), notes)));
         }
-        if (!again.isEmpty() && (more || asked != running)) {
-            ask(running, again);
+        if (!pending.isEmpty() && (added || requestedFrom != running)) {
+            requestSnapshot(running, pending);
         }
-        return !again.isEmpty();
+        return !pending.isEmpty();
     }
 
     /**
@@ -133,7 +133,7 @@ final class SilentChanges {
                     : "table " + table.name().quoted() + " was replaced by another table of the same name"));
         }
         for (Table leaf : table.partitioned() ? all.leaves(table) : List.<Table>of()) {
-            if (!before.oids().contains(leaf.traits().oid()) && TableParts.broughtRows(connection, leaf, all)) {
+            if (!before.oids().contains(leaf.traits().oid()) && TableParts.hadRowsWhenAttached(connection, leaf, all)) {
                 return true;
             }
         }
@@ -141,27 +141,27 @@ final class SilentChanges {
     }
 
     /** Returns true one check after the snapshot completes, because its last rows may not be committed yet. */
-    private boolean hasCome(RunningCapture running) {
-        if (asked != running) {
+    private boolean isSnapshotComplete(RunningCapture running) {
+        if (requestedFrom != running) {
             return false;
         }
-        if (come) {
+        if (completed) {
             return true;
         }
-        come = running.fulfilledWishes() > fulfilled && !running.readsAskedRows();
-        if (!come && !running.readsAskedRows() && ++looks > PATIENCE) {
-            asked = null;
+        completed = running.completedSnapshots() > completedBefore && !running.hasIncrementalSnapshot();
+        if (!completed && !running.hasIncrementalSnapshot() && ++checks > MAX_CHECKS) {
+            requestedFrom = null;
         }
         return false;
     }
 
-    private void ask(RunningCapture running, Set<String> tables) {
+    private void requestSnapshot(RunningCapture running, Set<String> tables) {
         try {
-            fulfilled = running.fulfilledWishes();
+            completedBefore = running.completedSnapshots();
             Signal.send(properties, Map.of("type", "execute-snapshot", "data", Map.of("data-collections", List.copyOf(tables))));
-            asked = running;
-            looks = 0;
-            come = false;
+            requestedFrom = running;
+            checks = 0;
+            completed = false;
         } catch (ConnectException e) {
             LOG.debug("connector {} cannot request a snapshot of {} yet", connector, tables, e);
         }

@@ -17,8 +17,8 @@ record SlotLimits(long warn, long drop) {
         return new SlotLimits(Long.parseLong(properties.get(CaptureConfig.WARN_BYTES).strip()), Long.parseLong(properties.get(CaptureConfig.DROP_BYTES).strip()));
     }
 
-    boolean exceeded(long kept) {
-        return drop > 0 && kept > drop;
+    boolean exceeded(long retained) {
+        return drop > 0 && retained > drop;
     }
 
     /**
@@ -26,8 +26,8 @@ record SlotLimits(long warn, long drop) {
      *
      * @param warnedAt the retained bytes at the last warning; 0 if there was none
      */
-    boolean worthTelling(long kept, long told) {
-        return warn > 0 && kept > Math.max(warn, 2 * told);
+    boolean shouldWarn(long retained, long warnedAt) {
+        return warn > 0 && retained > Math.max(warn, 2 * warnedAt);
     }
 
     static String size(long bytes) {

@@ -12,20 +12,20 @@ import java.util.Map;
  * @param eachStart whether the snapshot is repeated at every task start
  * @param custom whether a user-supplied class decides about snapshots, so that the behaviour is unknown
  */
-public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boolean own) {
+public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boolean custom) {
 
-    private static final String OPTION = "snapshot.mode";
+    private static final String SETTING = "snapshot.mode";
     private static final String INITIAL = "initial";
-    private static final String PARTS = "snapshot.mode.configuration.based.";
+    private static final String CONFIGURATION_BASED = "snapshot.mode.configuration.based.";
 
     public static SnapshotMode of(Map<String, String> debezium) {
-        return switch (debezium.getOrDefault(OPTION, INITIAL).strip().toLowerCase(Locale.ROOT)) {
+        return switch (debezium.getOrDefault(SETTING, INITIAL).strip().toLowerCase(Locale.ROOT)) {
             case INITIAL, "when_needed" -> new SnapshotMode(true, true, false, false);
             case "always" -> new SnapshotMode(true, true, true, false);
             case "initial_only" -> new SnapshotMode(true, false, false, false);
             case "configuration_based" -> {
-                boolean rows = Boolean.parseBoolean(debezium.get(PARTS + "snapshot.data"));
-                yield new SnapshotMode(rows, Boolean.parseBoolean(debezium.get(PARTS + "start.stream")), rows, false);
+                boolean rows = Boolean.parseBoolean(debezium.get(CONFIGURATION_BASED + "snapshot.data"));
+                yield new SnapshotMode(rows, Boolean.parseBoolean(debezium.get(CONFIGURATION_BASED + "start.stream")), rows, false);
             }
             case "custom" -> new SnapshotMode(false, true, false, true);
             default -> new SnapshotMode(false, true, false, false);
@@ -33,12 +33,12 @@ public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boo
     }
 
     /** Returns the settings for an internal restart, which must not repeat the snapshot. */
-    public static Map<String, String> begun(Map<String, String> debezium) {
+    public static Map<String, String> forRestart(Map<String, String> debezium) {
         if (!of(debezium).eachStart) {
             return debezium;
         }
         Map<String, String> once = new HashMap<>(debezium);
-        once.put(OPTION, INITIAL);
+        once.put(SETTING, INITIAL);
         return once;
     }
 
@@ -47,9 +47,9 @@ public record SnapshotMode(boolean rows, boolean changes, boolean eachStart, boo
      *
      * @param reason why the snapshot is needed
      */
-    public static String anew(String connector, String why) {
+    public static String resnapshotWarning(String connector, String reason) {
         String path = "/connectors/" + connector;
-        return "connector " + connector + ": " + why + "; taking a new snapshot. Rows deleted in the meantime remain in downstream copies: compare the copies with the"
+        return "connector " + connector + ": " + reason + "; taking a new snapshot. Rows deleted in the meantime remain in downstream copies: compare the copies with the"
                 + " source, or rebuild them: PUT " + path + "/stop, DELETE " + path + "/offsets, empty the copies, PUT " + path + "/resume";
     }
 }

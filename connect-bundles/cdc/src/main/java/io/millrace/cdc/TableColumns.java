@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param signatures a hash of each column's name and type
  * @param hasDefault whether existing rows got a value when the column was added; not stored
  */
-record TableColumns(Map<Integer, String> forms, Map<Integer, Boolean> given) {
+record TableColumns(Map<Integer, String> signatures, Map<Integer, Boolean> hasDefault) {
 
     private static final Pattern LINE = Pattern.compile("columns of (.+): ((?:\\d+=[0-9a-f]+ ?)*)");
 
@@ -34,27 +34,27 @@ record TableColumns(Map<Integer, String> forms, Map<Integer, Boolean> given) {
         try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(QUERY)) {
             while (row.next()) {
                 TableColumns columns = tables.computeIfAbsent(new Table.Name(row.getString(1), row.getString(2)), _ -> new TableColumns(new LinkedHashMap<>(), new LinkedHashMap<>()));
-                columns.forms.put(row.getInt(3), row.getString(4));
-                columns.given.put(row.getInt(3), row.getBoolean(5));
+                columns.signatures.put(row.getInt(3), row.getString(4));
+                columns.hasDefault.put(row.getInt(3), row.getBoolean(5));
             }
         }
         return tables;
     }
 
     /** @return null if the line does not describe columns */
-    static Map.Entry<String, TableColumns> read(String line) {
+    static Map.Entry<String, TableColumns> parse(String line) {
         Matcher parts = LINE.matcher(line);
         return !parts.matches() ? null : Map.entry(parts.group(1), new TableColumns(Arrays.stream(parts.group(2).split(" ")).filter(column -> !column.isEmpty())
                 .map(column -> column.split("=")).collect(Collectors.toMap(column -> Integer.valueOf(column[0]), column -> column[1])), Map.of()));
     }
 
     String line(Table.Name table) {
-        return "columns of " + table.quoted() + ": " + forms.entrySet().stream().map(column -> column.getKey() + "=" + column.getValue()).collect(Collectors.joining(" "));
+        return "columns of " + table.quoted() + ": " + signatures.entrySet().stream().map(column -> column.getKey() + "=" + column.getValue()).collect(Collectors.joining(" "));
     }
 
     /** Whether the column changes since {@code before} changed existing rows. Dropping a column does not count. */
     boolean changesRows(TableColumns before) {
-        return forms.entrySet().stream().anyMatch(column -> !column.getValue().equals(before.forms.get(column.getKey()))
-                && (before.forms.containsKey(column.getKey()) || given.get(column.getKey())));
+        return signatures.entrySet().stream().anyMatch(column -> !column.getValue().equals(before.signatures.get(column.getKey()))
+                && (before.signatures.containsKey(column.getKey()) || hasDefault.get(column.getKey())));
     }
 }

@@ -23,7 +23,7 @@ record TableParts(Set<Long> oids) {
     }
 
     /** @return null if the line does not describe partitions */
-    static Map.Entry<String, TableParts> read(String line) {
+    static Map.Entry<String, TableParts> parse(String line) {
         Matcher parts = LINE.matcher(line);
         return !parts.matches() ? null
                 : Map.entry(parts.group(1), new TableParts(Arrays.stream(parts.group(2).split(" ")).filter(oid -> !oid.isEmpty()).map(Long::valueOf).collect(Collectors.toSet())));
@@ -37,7 +37,7 @@ record TableParts(Set<Long> oids) {
      * Whether a partition had rows when it was attached; one that was created empty needs no snapshot. Such rows are
      * older than the attachment and come first in a scan.
      */
-    static boolean broughtRows(Connection connection, Table partition, Tables all) throws SQLException {
+    static boolean hadRowsWhenAttached(Connection connection, Table partition, Tables all) throws SQLException {
         // For a subpartition, the attachment of its parent counts too.
         Table parent = all.all().get(partition.parent());
         String attachments = partition.traits().oid() + (parent == null || parent.parent() == null ? "" : ", " + parent.traits().oid());

@@ -34,7 +34,7 @@ public final class Warnings {
         return "a TRUNCATE of " + table + " was skipped, so downstream copies keep the old rows; set skipped.operations=none on this connector, and truncate.enabled=true on JDBC sinks";
     }
 
-    public static String rowsRemain(String what) {
-        return what + "; the server logs no deletes for this, so the old rows remain in downstream copies: delete them there";
+    public static String rowsRemain(String cause) {
+        return cause + "; the server logs no deletes for this, so the old rows remain in downstream copies: delete them there";
     }
 }

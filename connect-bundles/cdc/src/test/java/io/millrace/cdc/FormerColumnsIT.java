@@ -19,7 +19,7 @@ class FormerColumnsIT {
             former_typeless | DROP TYPE former_typeless_place CASCADE
             former_gone | DROP TABLE former_gone
             """)
-    void valuesHaveTheFormOfTheTypeThatTheyWereWrittenWith(String table, String change) throws Exception {
+    void valuesKeepTheTypeThatTheyWereWrittenWith(String table, String change) throws Exception {
         String insert = "INSERT INTO " + table + " VALUES (%d, ('Main Street', 12), '0010', 7)";
         Server.run("CREATE TYPE " + table + "_place AS (street text, zip int)",
                 "CREATE TABLE " + table + " (id int PRIMARY KEY, place " + table + "_place, bits varbit, amount int)", insert.formatted(1));

@@ -21,10 +21,10 @@ class IncrementalSnapshotIT {
 
     private static final int ROWS = 100;
     /** Keeps the task's read-ahead far smaller than a table. */
-    private static final Map<String, String> SHORT_STEPS = Map.of("max.batch.size", "5", "max.queue.size", "10", "incremental.snapshot.chunk.size", "20");
+    private static final Map<String, String> SMALL_BUFFERS = Map.of("max.batch.size", "5", "max.queue.size", "10", "incremental.snapshot.chunk.size", "20");
 
     @Test
-    void changesKeepTheirColumnsWhenASignallingTableAsksForRowsOfATableThatIsAlteredSince() throws Exception {
+    void changesKeepTheirColumnsWhenATableIsAlteredAfterASnapshotSignal() throws Exception {
         Server.run("CREATE TABLE signals (id text PRIMARY KEY, type text, data text)", "CREATE TABLE signalled (id int PRIMARY KEY, gone text, kept text)",
                 "INSERT INTO signalled VALUES (0, 'gone', 'kept')");
         try (Capture capture = new Capture("signalled", Map.of(CaptureConfig.TABLES, "public.signalled,public.signals", "signal.data.collection", "public.signals")).start()) {
@@ -42,8 +42,8 @@ class IncrementalSnapshotIT {
     }
 
     @Test
-    void allRowsComeWithTheirOwnColumnsThoughTheTableIsAlteredBetweenTwoChunks() throws Exception {
-        try (Capture capture = asked("midway", "gone text DEFAULT 'gone', kept text DEFAULT 'kept'")) {
+    void rowsHaveTheRightColumnsWhenTheTableIsAlteredBetweenChunks() throws Exception {
+        try (Capture capture = signalled("midway", "gone text DEFAULT 'gone', kept text DEFAULT 'kept'")) {
             List<SourceRecord> rows = new ArrayList<>(capture.take("midway.public.midway", 1));
             Server.run("SET lock_timeout = '20s'", "ALTER TABLE midway DROP COLUMN gone, ADD COLUMN more text DEFAULT 'more'");
             rows.addAll(capture.take("midway.public.midway", ROWS - rows.size()));
@@ -54,16 +54,16 @@ class IncrementalSnapshotIT {
     }
 
     @Test
-    void rowsOfATableWithAGeneratedColumnComeAsInTheFirstReading() throws Exception {
-        try (Capture capture = asked("computed", "twice int GENERATED ALWAYS AS (2 * id) STORED")) {
+    void generatedColumnsAreIncludedAsInTheInitialSnapshot() throws Exception {
+        try (Capture capture = signalled("computed", "twice int GENERATED ALWAYS AS (2 * id) STORED")) {
             assertThat(capture.take("computed.public.computed", ROWS)).map(IncrementalSnapshotIT::after).hasSize(ROWS)
                     .allSatisfy(row -> assertThat(row.getInt32("twice")).isEqualTo(2 * row.getInt32("id")));
         }
     }
 
     @Test
-    void theRestOfATableComesThoughTheConnectionIsLostInAChunk() throws Exception {
-        try (Capture capture = asked("severed", "name text")) {
+    void theSnapshotResumesAfterTheConnectionIsLostDuringAChunk() throws Exception {
+        try (Capture capture = signalled("severed", "name text")) {
             capture.runUntil(() -> !ids(capture, "severed").isEmpty());
             try (Connection other = Server.connect("postgres"); Statement statement = other.createStatement()) {
                 statement.execute("BEGIN; SET LOCAL lock_timeout = '20s'; LOCK TABLE severed");
@@ -75,9 +75,9 @@ class IncrementalSnapshotIT {
     }
 
     /** Returns a connector that has completed the initial snapshot of a new table, and was signalled to repeat it. */
-    private static Capture asked(String table, String columns) throws Exception {
+    private static Capture signalled(String table, String columns) throws Exception {
         Server.run("CREATE TABLE " + table + " (id int PRIMARY KEY, " + columns + ")", "INSERT INTO " + table + " SELECT generate_series(2, " + ROWS + ")");
-        Capture capture = Capture.of(table, "public." + table).with(SHORT_STEPS).start();
+        Capture capture = Capture.of(table, "public." + table).with(SMALL_BUFFERS).start();
         capture.take(table + ".public." + table, ROWS - 1);
         // Signals are accepted only once streaming has started.
         Server.run("INSERT INTO " + table + " VALUES (1)");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag(Suite.COMPAT)
 class LogGapsIT {
 
-    private static final Duration OFTEN = Duration.ofMillis(100);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     @Test
     void anIdentityIndexWithoutTheKeyIsRejectedUnlessItsColumnsAreTheRecordKey() throws Exception {
@@ -38,12 +38,12 @@ class LogGapsIT {
     }
 
     @Test
-    void snapshotsLackTheRowsOfChildTablesAndGeneratedColumnsAreNamedUnlessExcluded() throws Exception {
+    void snapshotsOmitChildRowsAndGeneratedColumnsCauseAWarningUnlessExcluded() throws Exception {
         Server.run("CREATE TABLE elder (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED)", "CREATE TABLE heir () INHERITS (elder)", "INSERT INTO heir VALUES (1)",
                 "INSERT INTO elder VALUES (2)");
         assertThat(Capture.of("elder", "public.elder").told()).contains("generated columns [twice] of public.elder");
         try (Capture capture = Capture.of("elder", "public.elder").with(Map.of("column.exclude.list", "public.elder.twice")).start()) {
-            capture.runUntil(() -> RunningCapture.find("elder").orElseThrow().readsChanges());
+            capture.runUntil(() -> RunningCapture.find("elder").orElseThrow().isStreaming());
             Server.run("INSERT INTO elder VALUES (3)");
             assertThat(rows(capture.take("elder.public.elder", 2))).containsExactly("Struct{id=2}", "Struct{id=3}");
             capture.signal(Map.of());
@@ -53,9 +53,9 @@ class LogGapsIT {
     }
 
     @Test
-    void anAttachedPartitionBringsItsRowsAndADroppedOneAWarning() throws Exception {
+    void anAttachedPartitionCausesASnapshotAndADroppedOneAWarning() throws Exception {
         Server.run("CREATE TABLE ranged (id int PRIMARY KEY) PARTITION BY RANGE (id)", "CREATE TABLE ranged_1 PARTITION OF ranged FOR VALUES FROM (0) TO (10)", "INSERT INTO ranged VALUES (1)");
-        try (Capture capture = Capture.of("ranged", "public.ranged").start(); SlotWatch _ = SlotWatch.start(capture.debezium(), OFTEN)) {
+        try (Capture capture = Capture.of("ranged", "public.ranged").start(); SlotMonitor _ = SlotMonitor.start(capture.debezium(), CHECK_INTERVAL)) {
             capture.take("ranged.public.ranged", 1);
             capture.runUntil(() -> Server.has("SELECT 1 FROM pg_publication WHERE obj_description(oid, 'pg_publication') LIKE '%parts of public.ranged%'"));
             Server.run("CREATE TABLE ranged_2 (id int PRIMARY KEY)", "INSERT INTO ranged_2 VALUES (11)", "ALTER TABLE ranged ATTACH PARTITION ranged_2 FOR VALUES FROM (10) TO (20)");

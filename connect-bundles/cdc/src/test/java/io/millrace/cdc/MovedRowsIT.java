@@ -22,7 +22,7 @@ class MovedRowsIT {
     private static final String LARGE = "(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 500) n)";
 
     @Test
-    void aRowIsFoundByAKeyOfDaysTimesBytesAndDecimals() throws Exception {
+    void aRowIsFoundByAKeyOfDatesTimestampsBytesAndDecimals() throws Exception {
         Server.run("CREATE TABLE moved_keys (id int, day date, at timestamp, short timestamp(3), zoned timestamptz, raw bytea, price numeric, large text,"
                 + " PRIMARY KEY (id, day, at, short, zoned, raw, price))",
                 "INSERT INTO moved_keys VALUES (1, '2026-02-28', '1969-07-20 20:17:40.123456', '2026-03-29 02:30:00.5', now(), '\\x00ff', 9.50, " + LARGE + ")");
@@ -34,7 +34,7 @@ class MovedRowsIT {
     }
 
     @Test
-    void aRowIsCompletedThoughItsTableHasLostAColumnSince() throws Exception {
+    void aRowIsCompletedAfterAColumnWasDropped() throws Exception {
         Server.run("CREATE TABLE moved_less (id int PRIMARY KEY, gone int NOT NULL, large text)", "INSERT INTO moved_less VALUES (1, 7, " + LARGE + ")");
         try (Capture capture = Capture.of("less", "public.moved_less").start()) {
             capture.take("less.public.moved_less", 1);
@@ -46,7 +46,7 @@ class MovedRowsIT {
     }
 
     @Test
-    void otherChangesGoOnThoughTheRowsTableIsGone() throws Exception {
+    void streamingContinuesAfterTheRowsTableWasDropped() throws Exception {
         Server.run("CREATE TABLE moved_gone (id int PRIMARY KEY, large text)", "INSERT INTO moved_gone VALUES (1, " + LARGE + ")", "CREATE TABLE moved_stays (id int PRIMARY KEY)");
         try (Capture capture = Capture.of("dropped", "public.moved_gone,public.moved_stays").start()) {
             capture.take("dropped.public.moved_gone", 1);
@@ -60,7 +60,7 @@ class MovedRowsIT {
 
     @ParameterizedTest
     @CsvSource({"usual,bytes,precise,json,", "digits,hex,string,map,", "coded,base64,precise,json,hex:00ff01fe", "safe,base64-url-safe,precise,map,größer"})
-    void largeValuesOfEveryTypeAreThoseThatTheRowHadBefore(String name, String binary, String decimal, String hstore, String placeholder) throws Exception {
+    void toastValuesOfEveryTypeSurviveAKeyUpdate(String name, String binary, String decimal, String hstore, String placeholder) throws Exception {
         String table = "public.moved_" + name;
         String many = "(SELECT array_agg(%s) FROM generate_series(1, 3000) n)";
         Server.run("CREATE EXTENSION IF NOT EXISTS hstore", """
@@ -82,7 +82,7 @@ class MovedRowsIT {
 
     /** A commit is in the WAL before queries see it: briefly, or for as long as it waits for a standby. */
     @Test
-    void aRowIsLookedUpWhenItsTransactionCanBeSeen() throws Exception {
+    void theLookupWaitsUntilTheTransactionIsVisible() throws Exception {
         Server.run("CREATE TABLE moved_early (id int PRIMARY KEY, large text)", "INSERT INTO moved_early VALUES (1, " + LARGE + ")");
         try (Capture capture = Capture.of("early", "public.moved_early").with(Map.of("heartbeat.interval.ms", "0")).start();
                 ExecutorService application = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -10,31 +10,31 @@ class SlotLimitsTest {
     private static final long GIB = 1L << 30;
 
     @Test
-    void aLogThatGrowsForDaysIsToldOfAFewTimes() {
+    void steadyWalGrowthCausesOnlyAFewWarnings() {
         Random random = new Random(7);
         for (int run = 0; run < 100; run++) {
             SlotLimits limits = new SlotLimits(1 + random.nextLong(GIB), 0);
-            long kept = 0;
-            long told = 0;
-            int times = 0;
-            for (int look = 0; look < 10_000; look++) {
-                kept += random.nextLong(GIB / 100);
-                if (limits.worthTelling(kept, told)) {
-                    assertThat(kept).isGreaterThan(limits.warn());
-                    told = kept;
-                    times++;
+            long retained = 0;
+            long warnedAt = 0;
+            int warnings = 0;
+            for (int check = 0; check < 10_000; check++) {
+                retained += random.nextLong(GIB / 100);
+                if (limits.shouldWarn(retained, warnedAt)) {
+                    assertThat(retained).isGreaterThan(limits.warn());
+                    warnedAt = retained;
+                    warnings++;
                 }
             }
-            assertThat(told).isGreaterThan(kept / 3);
-            assertThat(times).isBetween(1, 45);
+            assertThat(warnedAt).isGreaterThan(retained / 3);
+            assertThat(warnings).isBetween(1, 45);
         }
     }
 
     @Test
-    void zeroIsNever() {
+    void zeroDisablesALimit() {
         SlotLimits never = new SlotLimits(0, 0);
         assertThat(never.exceeded(Long.MAX_VALUE)).isFalse();
-        assertThat(never.worthTelling(Long.MAX_VALUE, 0)).isFalse();
+        assertThat(never.shouldWarn(Long.MAX_VALUE, 0)).isFalse();
         assertThat(new SlotLimits(0, GIB).exceeded(GIB)).isFalse();
         assertThat(new SlotLimits(0, GIB).exceeded(GIB + 1)).isTrue();
     }

@@ -11,23 +11,23 @@ class TableColumnsTest {
     private static final TableColumns BEFORE = new TableColumns(Map.of(1, "aa", 2, "bb"), Map.of(1, true, 2, false));
 
     @Test
-    void rowsAreOthersWhereAColumnHasAnotherNameOrTypeOrCameWithAValue() {
+    void rowsChangeWhenAColumnIsRenamedRetypedOrAddedWithADefault() {
         assertThat(new TableColumns(Map.of(1, "aa", 2, "cc"), Map.of(1, true, 2, false)).changesRows(BEFORE)).isTrue();
         assertThat(new TableColumns(Map.of(1, "aa", 2, "bb", 3, "cc"), Map.of(1, true, 2, false, 3, true)).changesRows(BEFORE)).isTrue();
     }
 
     @Test
-    void rowsStayAsTheyAreWhereAColumnGoesOrComesEmpty() {
+    void rowsAreUnchangedWhenAColumnIsDroppedOrAddedWithoutADefault() {
         assertThat(BEFORE.changesRows(BEFORE)).isFalse();
         assertThat(new TableColumns(Map.of(1, "aa"), Map.of(1, true)).changesRows(BEFORE)).isFalse();
         assertThat(new TableColumns(Map.of(1, "aa", 2, "bb", 3, "cc"), Map.of(1, true, 2, false, 3, false)).changesRows(BEFORE)).isFalse();
     }
 
     @Test
-    void aLineKeepsThem() {
-        Map.Entry<String, TableColumns> read = TableColumns.read(BEFORE.line(ORDERS));
+    void columnsRoundTripThroughTheirStoredLine() {
+        Map.Entry<String, TableColumns> read = TableColumns.parse(BEFORE.line(ORDERS));
         assertThat(read.getKey()).isEqualTo(ORDERS.quoted());
-        assertThat(read.getValue().forms()).isEqualTo(BEFORE.forms());
-        assertThat(TableColumns.read("rows still to come: public.orders")).isNull();
+        assertThat(read.getValue().signatures()).isEqualTo(BEFORE.signatures());
+        assertThat(TableColumns.parse("rows still to come: public.orders")).isNull();
     }
 }

@@ -3,7 +3,7 @@ package io.debezium.connector.postgresql;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.connector.SnapshotRecord;
 import io.debezium.connector.postgresql.connection.Lsn;
-import io.millrace.cdc.type.SureStruct;
+import io.millrace.cdc.type.UncheckedStruct;
 import java.time.Instant;
 import java.util.Objects;
 import org.apache.kafka.connect.data.Schema;
@@ -73,7 +73,7 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
     public Struct struct(SourceInfo source) {
         Made made = latest;
         if (made == null || !made.serves(source)) {
-            Struct struct = made != null && made.isOfTransaction(source) ? next(made.struct, source.lsn()) : SureStruct.copyOf(super.struct(source));
+            Struct struct = made != null && made.isOfTransaction(source) ? next(made.struct, source.lsn()) : UncheckedStruct.copyOf(super.struct(source));
             made = new Made(source, source.lsn(), source.timestamp(), source.txId(), source.schemaName(), source.tableName(), source.snapshot(), Made.isPlain(source), struct);
             latest = made;
         }
@@ -84,7 +84,7 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
     private static Struct next(Struct before, Lsn lsn) {
         String sequence = before.getString(SourceInfo.SEQUENCE_KEY);
         // The first element is the commit LSN of the previous transaction.
-        return SureStruct.copyOf(before).set(SourceInfo.LSN_KEY, lsn.asLong()).set(SourceInfo.SEQUENCE_KEY,
+        return UncheckedStruct.copyOf(before).set(SourceInfo.LSN_KEY, lsn.asLong()).set(SourceInfo.SEQUENCE_KEY,
                 sequence.substring(0, sequence.indexOf(',') + 1) + '"' + lsn.asLong() + "\"]");
     }
 }

@@ -23,13 +23,13 @@ import org.apache.kafka.common.config.ConfigException;
  * @param debezium Debezium's settings
  * @param hidesHeartbeats whether heartbeats go to no topic, because the user configured none
  */
-record BinlogConfig(BinlogAddress address, String connector, List<String> tables, Map<String, String> debezium, boolean hidesHeartbeats) {
+record BinlogConfig(BinlogUrl url, String connector, List<String> tables, Map<String, String> debezium, boolean hidesHeartbeats) {
 
     static final String URL = "database.url";
     static final String TABLES = "tables";
     static final String CHANGES = "server.changes";
 
-    static final ConfigDef OWN = new ConfigDef()
+    static final ConfigDef DEFINITION = new ConfigDef()
             .define(URL, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "Server to capture: mariadb://user:password@host:port/database, or mysql://...")
             .define(TABLES, Type.STRING, null, Importance.HIGH, "Tables to capture, comma-separated, as database.table; empty captures all")
             .define(TableTopics.ESCAPE, Type.BOOLEAN, false, Importance.MEDIUM, TableTopics.ESCAPE_DOC)
@@ -48,16 +48,16 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
     private static final long SERVER_IDS = 1L << 30;
 
     /** @throws ConfigException naming the invalid setting */
-    static BinlogConfig of(Map<String, String> given) {
-        String url = given.get(URL);
+    static BinlogConfig of(Map<String, String> settings) {
+        String url = settings.get(URL);
         if (url == null || url.isBlank()) {
             throw new ConfigException(URL + " is missing; write mariadb://user:password@host:port/database");
         }
-        BinlogAddress address = BinlogAddress.parse(url);
-        String connector = given.getOrDefault("name", "capture");
-        List<String> tables = Arrays.stream(given.getOrDefault(TABLES, "").split(",")).map(table -> table.strip().replace("`", "")).filter(table -> !table.isEmpty())
+        BinlogUrl address = BinlogUrl.parse(url);
+        String connector = settings.getOrDefault("name", "capture");
+        List<String> tables = Arrays.stream(settings.getOrDefault(TABLES, "").split(",")).map(table -> table.strip().replace("`", "")).filter(table -> !table.isEmpty())
                 .map(table -> isName(table) && table.indexOf('.') < 0 && !address.database().isEmpty() ? address.database() + "." + table : table).toList();
-        Map<String, String> debezium = defaults(address, connector, given.containsKey(SIGNAL_TABLE));
+        Map<String, String> debezium = defaults(address, connector, settings.containsKey(SIGNAL_TABLE));
         debezium.putAll(address.options());
         if (!tables.isEmpty()) {
             debezium.put("table.include.list", tables.stream().map(table -> isName(table) ? table.replace(".", "\\.").replace("$", "\\$") : table)
@@ -65,25 +65,25 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
         } else if (!address.database().isEmpty()) {
             debezium.put("database.include.list", Pattern.quote(address.database()));
         }
-        if (tables.isEmpty() && !given.containsKey("table.include.list")) {
+        if (tables.isEmpty() && !settings.containsKey("table.include.list")) {
             // The JDBC sink's offset table is not user data.
             debezium.put("table.exclude.list", ".*\\.millrace_offsets");
         }
-        given.forEach((key, value) -> {
-            if (!OWN.names().contains(key)) {
+        settings.forEach((key, value) -> {
+            if (!DEFINITION.names().contains(key)) {
                 debezium.put(key, value);
             }
         });
         debezium.merge(SIGNALS, StreamSignals.NAME, (others, own) -> others + "," + own);
         debezium.computeIfPresent(SSL_MODE, (_, mode) -> SslModes.of(address.kind(), mode));
-        TableTopics.configure(given, debezium);
+        TableTopics.configure(settings, debezium);
         addHooks(debezium);
-        if (!given.containsKey(HISTORY + "bootstrap.servers")) {
+        if (!settings.containsKey(HISTORY + "bootstrap.servers")) {
             Cluster.clientSettings(connector).forEach((key, value) -> List.of("producer.", "consumer.")
                     .forEach(client -> debezium.putIfAbsent("schema.history.internal." + client + key, value)));
         }
         debezium.put("connector.class", address.kind().connectorClass());
-        return new BinlogConfig(address, connector, tables, debezium, given.keySet().stream().noneMatch(key -> key.contains("heartbeat")));
+        return new BinlogConfig(address, connector, tables, debezium, settings.keySet().stream().noneMatch(key -> key.contains("heartbeat")));
     }
 
     private static void addHooks(Map<String, String> debezium) {
@@ -95,7 +95,7 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
         }
     }
 
-    private static Map<String, String> defaults(BinlogAddress address, String connector, boolean signalTable) {
+    private static Map<String, String> defaults(BinlogUrl address, String connector, boolean signalTable) {
         Map<String, String> defaults = new HashMap<>();
         defaults.put("database.server.id", Long.toString(serverId(Cluster.id(), connector)));
         // Consumers of table topics do not need schema change events; include.schema.changes=true enables them.
@@ -111,14 +111,14 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
         defaults.put("executor.shutdown.timeout.ms", "1000");
         defaults.put("signal.poll.interval.ms", "500");
         defaults.put("incremental.snapshot.chunk.size", "8192");
-        if (address.kind() == Kind.MARIADB) {
+        if (address.kind() == ServerKind.MARIADB) {
             // Otherwise the driver interprets a TIMESTAMP in the JVM's time zone instead of the session's.
             defaults.put("driver.timezone", "UTC");
             defaults.put("driver.preserveInstants", "true");
         }
         if (signalTable) {
             defaults.put(SIGNALS, "source");
-        } else if (address.kind() == Kind.MARIADB) {
+        } else if (address.kind() == ServerKind.MARIADB) {
             // Allows incremental snapshots without a writable signal table.
             defaults.put("read.only", "true");
         }
@@ -136,9 +136,9 @@ record BinlogConfig(BinlogAddress address, String connector, List<String> tables
 
     /** Returns a server id, which must be unique among all binlog clients and servers of a replication topology. */
     static long serverId(String cluster, String connector) {
-        CRC32 sum = new CRC32();
-        sum.update((cluster + "\n" + connector).getBytes(StandardCharsets.UTF_8));
-        return FIRST_SERVER_ID + sum.getValue() % SERVER_IDS;
+        CRC32 checksum = new CRC32();
+        checksum.update((cluster + "\n" + connector).getBytes(StandardCharsets.UTF_8));
+        return FIRST_SERVER_ID + checksum.getValue() % SERVER_IDS;
     }
 
     /** Returns the topic in which Debezium stores the table definitions for each binlog position. */

@@ -13,7 +13,7 @@ record BinlogPosition(Map<String, Object> offset) {
 
     private static final String SNAPSHOT = "snapshot";
     /** Debezium's markers for the initial snapshot; versions before 3.0 wrote {@code true}. */
-    private static final Set<String> FIRST = Set.of("INITIAL", "true");
+    private static final Set<String> INITIAL_SNAPSHOT = Set.of("INITIAL", "true");
 
     static BinlogPosition of(SourceRecord record) {
         return new BinlogPosition(record.sourceOffset() == null ? null : new HashMap<>(record.sourceOffset()));
@@ -23,23 +23,23 @@ record BinlogPosition(Map<String, Object> offset) {
      * Removes the offsets from the schema change records that precede the snapshot rows. The schema history is still
      * incomplete at that point and streaming cannot resume from it, so a restart must start from scratch.
      */
-    static List<SourceRecord> withoutThoseOfDefinitions(List<SourceRecord> records) {
-        return records.stream().noneMatch(BinlogPosition::definesFirst) ? records : records.stream().map(record -> !definesFirst(record) ? record
+    static List<SourceRecord> withoutInitialSchemaOffsets(List<SourceRecord> records) {
+        return records.stream().noneMatch(BinlogPosition::isInitialSchemaRecord) ? records : records.stream().map(record -> !isInitialSchemaRecord(record) ? record
                 : new SourceRecord(record.sourcePartition(), null, record.topic(), record.kafkaPartition(), record.keySchema(), record.key(), record.valueSchema(), record.value(),
                 record.timestamp(), record.headers())).toList();
     }
 
-    private static boolean definesFirst(SourceRecord record) {
+    private static boolean isInitialSchemaRecord(SourceRecord record) {
         return record.valueSchema() != null && String.valueOf(record.valueSchema().name()).endsWith(".SchemaChangeValue") && of(record).isInterrupted();
     }
 
-    boolean none() {
+    boolean isEmpty() {
         return offset == null;
     }
 
     /** Whether the initial snapshot was in progress. The position is then the one at which the snapshot started. */
     boolean isInterrupted() {
-        return offset != null && FIRST.contains(String.valueOf(offset.get(SNAPSHOT)));
+        return offset != null && INITIAL_SNAPSHOT.contains(String.valueOf(offset.get(SNAPSHOT)));
     }
 
     /** Returns the same position without the snapshot marker, for streaming after the snapshot. */

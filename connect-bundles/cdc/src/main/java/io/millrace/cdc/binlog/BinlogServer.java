@@ -30,7 +30,7 @@ import org.apache.kafka.connect.errors.RetriableException;
  * @param captured the tables that the connector selects
  * @param gaps warnings about changes to the captured tables that the binlog does not contain
  */
-record BinlogServer(Kind kind, Map<String, String> variables, List<String> grants, String account, List<String> tables, List<Name> captured, List<String> gaps) {
+record BinlogServer(ServerKind kind, Map<String, String> variables, List<String> grants, String account, List<String> tables, List<Name> captured, List<String> gaps) {
 
     private static final String VARIABLES = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'binlog_format', 'binlog_row_image', 'binlog_expire_logs_seconds',"
             + " 'expire_logs_days', 'log_bin_compress', 'binlog_row_value_options', 'gtid_mode')";
@@ -45,8 +45,8 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
             "database.ssl.keystore.password", List.of("clientCertificateKeyStorePassword"));
 
     /** @throws RetriableException if the server cannot be queried */
-    static BinlogServer ask(DebeziumPlugin plugin, BinlogConfig config) {
-        return ask(plugin, config, connection -> {
+    static BinlogServer query(DebeziumPlugin plugin, BinlogConfig config) {
+        return query(plugin, config, connection -> {
             Map<String, String> variables = new HashMap<>();
             rows(connection, VARIABLES, 2).forEach(row -> variables.put(row.get(0).toLowerCase(Locale.ROOT), row.get(1)));
             List<Name> all = rows(connection, TABLES, 2).stream().map(row -> new Name(row.get(0), row.get(1))).toList();
@@ -57,37 +57,37 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
     }
 
     /** Returns the binlog files that the server still has. Requires the replication privileges. */
-    static List<String> logs(DebeziumPlugin plugin, BinlogConfig config) {
-        return ask(plugin, config, connection -> column(connection, "SHOW BINARY LOGS"));
+    static List<String> binlogFiles(DebeziumPlugin plugin, BinlogConfig config) {
+        return query(plugin, config, connection -> column(connection, "SHOW BINARY LOGS"));
     }
 
-    private interface Question<T> {
-        T answer(Connection connection) throws SQLException;
+    private interface Query<T> {
+        T run(Connection connection) throws SQLException;
     }
 
-    private static <T> T ask(DebeziumPlugin plugin, BinlogConfig config, Question<T> question) {
-        Properties login = new Properties();
+    private static <T> T query(DebeziumPlugin plugin, BinlogConfig config, Query<T> query) {
+        Properties connectionProperties = new Properties();
         // Use the same properties as Debezium's own connections.
         config.debezium().forEach((key, value) -> {
             if (key.startsWith("driver.")) {
-                login.put(key.substring("driver.".length()), value);
+                connectionProperties.put(key.substring("driver.".length()), value);
             }
         });
         STORES.forEach((key, properties) -> Optional.ofNullable(config.debezium().get(key)).filter(value -> !value.isBlank())
-                .ifPresent(value -> properties.forEach(property -> login.put(property, key.endsWith("store") ? "file:" + value : value))));
-        List.of("allowLoadLocalInfile", "allowUrlInLocalInfile", "allowLocalInfile", "autoDeserialize").forEach(property -> login.put(property, "false"));
-        login.remove("queryInterceptors");
-        login.put("user", config.debezium().getOrDefault("database.user", ""));
-        login.put("password", config.debezium().getOrDefault("database.password", ""));
-        login.put("connectTimeout", "5000");
-        login.put("socketTimeout", "15000");
+                .ifPresent(value -> properties.forEach(property -> connectionProperties.put(property, key.endsWith("store") ? "file:" + value : value))));
+        List.of("allowLoadLocalInfile", "allowUrlInLocalInfile", "allowLocalInfile", "autoDeserialize").forEach(property -> connectionProperties.put(property, "false"));
+        connectionProperties.remove("queryInterceptors");
+        connectionProperties.put("user", config.debezium().getOrDefault("database.user", ""));
+        connectionProperties.put("password", config.debezium().getOrDefault("database.password", ""));
+        connectionProperties.put("connectTimeout", "5000");
+        connectionProperties.put("socketTimeout", "15000");
         if (config.debezium().containsKey("database.ssl.mode")) {
-            login.put("sslMode", config.debezium().get("database.ssl.mode"));
+            connectionProperties.put("sslMode", config.debezium().get("database.ssl.mode"));
         }
-        try (var _ = PluginScope.of(plugin.loader()); Connection connection = plugin.driver().connect("jdbc:" + plugin.kind().scheme() + "://" + config.server() + "/", login)) {
-            return question.answer(connection);
+        try (var _ = PluginScope.of(plugin.loader()); Connection connection = plugin.driver().connect("jdbc:" + plugin.kind().scheme() + "://" + config.server() + "/", connectionProperties)) {
+            return query.run(connection);
         } catch (SQLException e) {
-            throw new RetriableException("cannot connect to " + plugin.kind() + " at " + config.server() + " as " + login.getProperty("user") + ": " + e.getMessage(), e);
+            throw new RetriableException("cannot connect to " + plugin.kind() + " at " + config.server() + " as " + connectionProperties.getProperty("user") + ": " + e.getMessage(), e);
         }
     }
 
@@ -97,11 +97,11 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
 
     static List<List<String>> rows(Connection connection, String query, int columns) throws SQLException {
         List<List<String>> rows = new ArrayList<>();
-        try (Statement statement = connection.createStatement(); ResultSet found = statement.executeQuery(query)) {
-            while (found.next()) {
+        try (Statement statement = connection.createStatement(); ResultSet result = statement.executeQuery(query)) {
+            while (result.next()) {
                 List<String> row = new ArrayList<>();
                 for (int column = 1; column <= columns; column++) {
-                    row.add(found.getString(column) == null ? "" : found.getString(column));
+                    row.add(result.getString(column) == null ? "" : result.getString(column));
                 }
                 rows.add(row);
             }
@@ -110,7 +110,7 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
     }
 
     /** @throws ConnectException naming the unmet requirement and its fix */
-    void require(BinlogConfig config) {
+    void checkPrerequisites(BinlogConfig config) {
         if (!"ON".equalsIgnoreCase(variables.get("log_bin"))) {
             throw new ConnectException("the server's binary log is disabled; add log_bin=ON under [mysqld] in its configuration and restart it");
         }
@@ -130,8 +130,8 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
             throw new ConnectException("the server logs only parts of changed JSON values (binlog_row_value_options=" + variables.get("binlog_row_value_options")
                     + "), which Debezium cannot read; run SET PERSIST binlog_row_value_options = '' and reconnect the applications");
         }
-        CaptureLink.requireOwnTopics(config.debezium(), captured);
-        List<String> missing = missingRights(!"none".equalsIgnoreCase(config.debezium().get("snapshot.locking.mode")));
+        CaptureLink.requireDistinctTopics(config.debezium(), captured);
+        List<String> missing = missingPrivileges(!"none".equalsIgnoreCase(config.debezium().get("snapshot.locking.mode")));
         if (!missing.isEmpty()) {
             throw new ConnectException("user " + account + " lacks " + String.join(" and ", missing) + "; run GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO '"
                     + account.replace("@", "'@'") + "'");
@@ -140,7 +140,7 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
             if (BinlogConfig.isName(table) && tables.stream().noneMatch(table::equalsIgnoreCase)) {
                 String last = table.substring(table.lastIndexOf('.') + 1);
                 throw new ConnectException("table " + table + " does not exist or user " + account + " cannot read it; create it, grant SELECT on it, or remove it from " + BinlogConfig.TABLES
-                        + tables.stream().filter(there -> there.toLowerCase(Locale.ROOT).endsWith("." + last.toLowerCase(Locale.ROOT))).findFirst().map(there -> "; did you mean " + there + "?").orElse(""));
+                        + tables.stream().filter(existing -> existing.toLowerCase(Locale.ROOT).endsWith("." + last.toLowerCase(Locale.ROOT))).findFirst().map(existing -> "; did you mean " + existing + "?").orElse(""));
             }
         }
     }
@@ -152,53 +152,53 @@ record BinlogServer(Kind kind, Map<String, String> variables, List<String> grant
     }
 
     /** @param locks whether the snapshot takes a lock */
-    private List<String> missingRights(boolean locks) {
+    private List<String> missingPrivileges(boolean locks) {
         List<String> missing = new ArrayList<>();
         // SHOW GRANTS does not list the privileges of roles, so the check is skipped for a user with a role.
-        if (grants.stream().allMatch(grant -> grant.contains(" ON ")) && !may("ALL PRIVILEGES")) {
-            if (!may("REPLICATION SLAVE")) {
+        if (grants.stream().allMatch(grant -> grant.contains(" ON ")) && !hasPrivilege("ALL PRIVILEGES")) {
+            if (!hasPrivilege("REPLICATION SLAVE")) {
                 missing.add("REPLICATION SLAVE");
             }
-            if (!may("REPLICATION CLIENT") && !may("BINLOG MONITOR") && !may("SUPER")) {
+            if (!hasPrivilege("REPLICATION CLIENT") && !hasPrivilege("BINLOG MONITOR") && !hasPrivilege("SUPER")) {
                 missing.add("REPLICATION CLIENT");
             }
-            if (locks && !may("RELOAD") && grants.stream().noneMatch(grant -> grant.contains("LOCK TABLES"))) {
+            if (locks && !hasPrivilege("RELOAD") && grants.stream().noneMatch(grant -> grant.contains("LOCK TABLES"))) {
                 missing.add("RELOAD");
             }
         }
         return missing;
     }
 
-    private boolean may(String right) {
-        return grants.stream().anyMatch(grant -> grant.contains(" ON *.* ") && grant.substring(0, grant.indexOf(" ON ")).matches("GRANT (.*, )?" + right + "(,.*)?"));
+    private boolean hasPrivilege(String privilege) {
+        return grants.stream().anyMatch(grant -> grant.contains(" ON *.* ") && grant.substring(0, grant.indexOf(" ON ")).matches("GRANT (.*, )?" + privilege + "(,.*)?"));
     }
 
     /** Describes the connector's effects on the server, one sentence each. */
     List<String> changes(BinlogConfig config) {
-        List<String> told = new ArrayList<>();
-        told.add("nothing is created on the server: the connector reads the binlog like a replica, with server id " + config.debezium().get("database.server.id")
+        List<String> effects = new ArrayList<>();
+        effects.add("nothing is created on the server: the connector reads the binlog like a replica, with server id " + config.debezium().get("database.server.id")
                 + ", which must be unique among the server's replicas");
         if (!"none".equals(config.debezium().get("snapshot.locking.mode"))) {
-            told.add("the initial snapshot blocks all writers while it reads the table definitions (FLUSH TABLES WITH READ LOCK); "
+            effects.add("the initial snapshot blocks all writers while it reads the table definitions (FLUSH TABLES WITH READ LOCK); "
                     + "snapshot.locking.mode=none avoids the lock, and is safe if no table is altered during the snapshot");
         }
-        Duration kept = kept();
-        told.add(kept.isZero() ? "the server retains its binlog until it is purged; a connector whose position has been purged needs a new snapshot"
-                : "the server retains its binlog for " + shown(kept) + " (binlog_expire_logs_seconds); a connector that is stopped for longer needs a new snapshot");
-        return told;
+        Duration retention = retention();
+        effects.add(retention.isZero() ? "the server retains its binlog until it is purged; a connector whose position has been purged needs a new snapshot"
+                : "the server retains its binlog for " + format(retention) + " (binlog_expire_logs_seconds); a connector that is stopped for longer needs a new snapshot");
+        return effects;
     }
 
-    private Duration kept() {
+    private Duration retention() {
         long seconds = Long.parseLong(variables.getOrDefault("binlog_expire_logs_seconds", "0"));
         return seconds > 0 ? Duration.ofSeconds(seconds) : Duration.ofSeconds((long) (Double.parseDouble(variables.getOrDefault("expire_logs_days", "0")) * Duration.ofDays(1).toSeconds()));
     }
 
-    private static String shown(Duration time) {
+    private static String format(Duration time) {
         return time.toDays() > 1 ? time.toDays() + " days" : time.toHours() > 1 ? time.toHours() + " hours" : time.toSeconds() + " seconds";
     }
 
     /** Returns the variables for the connector's details. */
-    Map<String, String> shownVariables() {
+    Map<String, String> sortedVariables() {
         return new TreeMap<>(variables);
     }
 }

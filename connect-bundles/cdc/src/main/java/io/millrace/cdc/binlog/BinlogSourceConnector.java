@@ -38,14 +38,14 @@ public final class BinlogSourceConnector extends SourceConnector {
     private static final Logger LOG = LoggerFactory.getLogger(BinlogSourceConnector.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> SIGNALS = Set.of("execute-snapshot", "stop-snapshot", "pause-snapshot", "resume-snapshot", "log");
-    private static final int ANSWER_SECONDS = 10;
+    private static final int ADMIN_TIMEOUT_SECONDS = 10;
 
-    private Map<String, String> given = Map.of();
+    private Map<String, String> settings = Map.of();
 
     @Override
     public void start(Map<String, String> properties) {
         BinlogConfig.of(properties);
-        given = Map.copyOf(properties);
+        settings = Map.copyOf(properties);
     }
 
     @Override
@@ -59,7 +59,7 @@ public final class BinlogSourceConnector extends SourceConnector {
      */
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
-        return List.of(given);
+        return List.of(settings);
     }
 
     @Override
@@ -69,21 +69,21 @@ public final class BinlogSourceConnector extends SourceConnector {
 
     @Override
     public ConfigDef config() {
-        return new ConfigDef(BinlogConfig.OWN);
+        return new ConfigDef(BinlogConfig.DEFINITION);
     }
 
     @Override
     public Config validate(Map<String, String> properties) {
-        Map<String, ConfigValue> own = BinlogConfig.OWN.validateAll(properties);
+        Map<String, ConfigValue> own = BinlogConfig.DEFINITION.validateAll(properties);
         List<ConfigValue> values = new ArrayList<>(own.values());
         if (own.get(BinlogConfig.URL).errorMessages().isEmpty()) {
             try {
                 BinlogConfig config = BinlogConfig.of(properties);
-                DebeziumPlugin plugin = DebeziumPlugin.of(config.address().kind());
-                BinlogServer server = BinlogServer.ask(plugin, config);
-                server.require(config);
+                DebeziumPlugin plugin = DebeziumPlugin.of(config.url().kind());
+                BinlogServer server = BinlogServer.query(plugin, config);
+                server.checkPrerequisites(config);
                 own.get(BinlogConfig.CHANGES).value(String.join("\n", Stream.concat(server.changes(config).stream(), server.warnings(config).stream()).toList()));
-                values.addAll(debeziums(plugin, config));
+                values.addAll(validateWithDebezium(plugin, config));
             } catch (ConfigException | ConnectException e) {
                 own.get(BinlogConfig.URL).addErrorMessage(e.getMessage());
             }
@@ -91,9 +91,9 @@ public final class BinlogSourceConnector extends SourceConnector {
         return new Config(values);
     }
 
-    private static List<ConfigValue> debeziums(DebeziumPlugin plugin, BinlogConfig config) {
+    private static List<ConfigValue> validateWithDebezium(DebeziumPlugin plugin, BinlogConfig config) {
         try (var _ = PluginScope.of(plugin.loader())) {
-            return plugin.make(plugin.kind().connectorClass(), SourceConnector.class).validate(config.debezium()).configValues();
+            return plugin.newInstance(plugin.kind().connectorClass(), SourceConnector.class).validate(config.debezium()).configValues();
         }
     }
 
@@ -107,7 +107,7 @@ public final class BinlogSourceConnector extends SourceConnector {
         if (config.ownsHistory()) {
             String topic = BinlogConfig.historyTopic(config.connector());
             try (Admin admin = Admin.create(new HashMap<String, Object>(Cluster.clientSettings(config.connector())))) {
-                admin.deleteTopics(List.of(topic)).all().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+                admin.deleteTopics(List.of(topic)).all().get(ADMIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 LOG.warn("connector {} was deleted, but its schema history topic {} could not be deleted: {}", config.connector(), topic, e.toString());
             } catch (InterruptedException e) {
@@ -124,10 +124,10 @@ public final class BinlogSourceConnector extends SourceConnector {
         details.put("database", config.server());
         details.put("task", BinlogSourceTask.find(config.connector()).isPresent() ? "runs" : "does not run");
         try {
-            BinlogServer server = BinlogServer.ask(DebeziumPlugin.of(config.address().kind()), config);
-            details.put("tables", config.tables().isEmpty() ? server.tables().stream().filter(table -> config.address().database().isEmpty()
-                    || table.startsWith(config.address().database() + ".")).toList() : config.tables());
-            details.put("server", server.shownVariables());
+            BinlogServer server = BinlogServer.query(DebeziumPlugin.of(config.url().kind()), config);
+            details.put("tables", config.tables().isEmpty() ? server.tables().stream().filter(table -> config.url().database().isEmpty()
+                    || table.startsWith(config.url().database() + ".")).toList() : config.tables());
+            details.put("server", server.sortedVariables());
             details.put("on_server", server.changes(config));
             details.put("warnings", server.warnings(config));
         } catch (ConnectException e) {
@@ -148,10 +148,10 @@ public final class BinlogSourceConnector extends SourceConnector {
         if (!SIGNALS.contains(type)) {
             throw new ConfigException("unknown signal type " + type + "; use one of " + String.join(", ", SIGNALS.stream().sorted().toList()));
         }
-        if (!(signal.getOrDefault("data", Map.of()) instanceof Map<?, ?> plain)) {
+        if (!(signal.getOrDefault("data", Map.of()) instanceof Map<?, ?> fields)) {
             throw new ConfigException("data must be an object, such as {\"data-collections\": [\"shop.orders\"]}");
         }
-        Map<Object, Object> data = new LinkedHashMap<>(plain);
+        Map<Object, Object> data = new LinkedHashMap<>(fields);
         if (type.equals("execute-snapshot")) {
             data.putIfAbsent("type", "incremental");
             data.put("data-collections", tables(data.get("data-collections"), config));
@@ -165,11 +165,11 @@ public final class BinlogSourceConnector extends SourceConnector {
         }
     }
 
-    private static List<String> tables(Object wanted, BinlogConfig config) {
-        if (wanted == null) {
-            return config.tables().isEmpty() ? List.of((config.address().database().isEmpty() ? ".*" : config.address().database()) + "\\..*") : config.tables();
+    private static List<String> tables(Object requested, BinlogConfig config) {
+        if (requested == null) {
+            return config.tables().isEmpty() ? List.of((config.url().database().isEmpty() ? ".*" : config.url().database()) + "\\..*") : config.tables();
         }
-        return wanted instanceof List<?> names ? names.stream().map(String::valueOf).toList() : Arrays.stream(wanted.toString().split(",")).map(String::strip).toList();
+        return requested instanceof List<?> names ? names.stream().map(String::valueOf).toList() : Arrays.stream(requested.toString().split(",")).map(String::strip).toList();
     }
 
     @Override

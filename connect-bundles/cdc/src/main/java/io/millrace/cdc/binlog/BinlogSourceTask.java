@@ -1,12 +1,12 @@
 package io.millrace.cdc.binlog;
 
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.cdc.Beginning;
+import io.millrace.cdc.TaskContexts;
 import io.millrace.cdc.Heartbeats;
 import io.millrace.cdc.MetricNames;
 import io.millrace.cdc.SnapshotMode;
-import io.millrace.cdc.Stall;
-import io.millrace.cdc.Stopping;
+import io.millrace.cdc.StallDetector;
+import io.millrace.cdc.TaskStopper;
 import io.millrace.cdc.type.RowRecords;
 import java.util.List;
 import java.util.Map;
@@ -39,145 +39,145 @@ public final class BinlogSourceTask extends SourceTask {
     private BinlogConfig config;
     private Heartbeats heartbeats;
     private CaptureLink link;
-    private Stall stall;
+    private StallDetector stallDetector;
     private Function<Predicate<ClassLoader>, ClassLoader> plugins = _ -> null;
     /** The position of the last polled record. */
     private BinlogPosition latest = BinlogPosition.NONE;
     /** The position to stream from until a later one is stored; none if an initial snapshot comes first. */
-    private BinlogPosition from = BinlogPosition.NONE;
+    private BinlogPosition streamFrom = BinlogPosition.NONE;
     /** An action to run before the next poll. It is retried if it fails because the server is unreachable. */
     private Runnable pending;
     // Written by the thread that starts and polls; read by the threads that stop and signal.
     private volatile DebeziumPlugin plugin;
     private volatile SourceTask debezium;
-    private volatile RowsAgain rows;
-    private volatile boolean begun;
+    private volatile RepeatedSnapshot snapshot;
+    private volatile boolean started;
     private volatile boolean stopped;
 
     @Override
-    public void start(Map<String, String> given) {
-        config = BinlogConfig.of(given);
-        MetricNames.take(config.connector(), config.debezium());
+    public void start(Map<String, String> settings) {
+        config = BinlogConfig.of(settings);
+        MetricNames.register(config.connector(), config.debezium());
         heartbeats = config.hidesHeartbeats() ? Heartbeats.hidden(config.debezium().get("topic.prefix")) : Heartbeats.shown();
         Map<String, Object> stored = context.offsetStorageReader().offset(Map.of("server", config.debezium().getOrDefault("topic.prefix", "")));
         link = CaptureLink.open(config);
         link.resends().restore(stored);
-        stall = Stall.of(config.debezium());
-        begin(new BinlogPosition(stored), SnapshotMode.of(config.debezium()).eachStart());
+        stallDetector = StallDetector.of(config.debezium());
+        startFrom(new BinlogPosition(stored), SnapshotMode.of(config.debezium()).eachStart());
         RUNNING.put(config.connector(), this);
     }
 
     /** @param forceSnapshot whether to repeat the snapshot although it was not interrupted */
-    private void begin(BinlogPosition position, boolean rowsFirst) {
-        plugin = DebeziumPlugin.of(config.address().kind(), plugins);
-        BinlogServer server = BinlogServer.ask(plugin, config);
-        server.require(config);
+    private void startFrom(BinlogPosition position, boolean forceSnapshot) {
+        plugin = DebeziumPlugin.of(config.url().kind(), plugins);
+        BinlogServer server = BinlogServer.query(plugin, config);
+        server.checkPrerequisites(config);
         link.warnings().conditions(server.warnings(config));
         if ("ON".equals(server.variables().get("gtid_mode")) && !config.debezium().containsKey("signal.data.collection")) {
             // With GTIDs, MySQL needs no signal table for incremental snapshots.
             config.debezium().putIfAbsent("read.only", "true");
         }
         SnapshotMode mode = SnapshotMode.of(config.debezium());
-        from = position.isInterrupted() ? BinlogPosition.NONE : position;
-        if (position.none()) {
+        streamFrom = position.isInterrupted() ? BinlogPosition.NONE : position;
+        if (position.isEmpty()) {
             server.changes(config).forEach(change -> LOG.info("connector {} at {}: {}", config.connector(), config.server(), change));
-        } else if (position.isInterrupted() && (mode.rows() || mode.own()) || rowsFirst) {
+        } else if (position.isInterrupted() && (mode.rows() || mode.custom()) || forceSnapshot) {
             String obstacle = !mode.changes() ? "its snapshot.mode does not stream changes"
-                    : BinlogServer.logs(plugin, config).contains(position.file()) ? "" : "the server has purged binlog file " + position.file();
+                    : BinlogServer.binlogFiles(plugin, config).contains(position.file()) ? "" : "the server has purged binlog file " + position.file();
             if (obstacle.isEmpty()) {
                 LOG.info("connector {}: repeating the snapshot, then streaming changes from {}", config.connector(), position.offset());
-                from = position.afterSnapshot();
+                streamFrom = position.afterSnapshot();
                 try (var _ = PluginScope.of(plugin.loader())) {
-                    rows = new RowsAgain(link.newDebeziumTask(plugin), position);
-                    rows.start(context, config.debezium());
-                    lockHeartbeat.follow(rows.task());
+                    snapshot = new RepeatedSnapshot(link.newDebeziumTask(plugin), position);
+                    snapshot.start(context, config.debezium());
+                    lockHeartbeat.track(snapshot.task());
                 }
                 return;
             }
-            LOG.warn(SnapshotMode.anew(config.connector(), (position.isInterrupted() ? "its initial snapshot was interrupted, and " : "") + obstacle));
-            from = BinlogPosition.NONE;
+            LOG.warn(SnapshotMode.resnapshotWarning(config.connector(), (position.isInterrupted() ? "its initial snapshot was interrupted, and " : "") + obstacle));
+            streamFrom = BinlogPosition.NONE;
         }
-        readChanges();
+        startDebeziumTask();
     }
 
-    private void readChanges() {
-        BinlogPosition begins = from;
-        begun = false;
+    private void startDebeziumTask() {
+        BinlogPosition start = streamFrom;
+        started = false;
         try (var _ = PluginScope.of(plugin.loader())) {
             SourceTask task = link.newDebeziumTask(plugin);
             // Debezium reads its offset again when it restarts after a retriable error.
-            task.initialize(Beginning.from(context, stored -> begun && stored != null && !new BinlogPosition(stored).isInterrupted() ? stored : begins.offset()));
+            task.initialize(TaskContexts.withMappedOffsets(context, stored -> started && stored != null && !new BinlogPosition(stored).isInterrupted() ? stored : start.offset()));
             debezium = task;
-            task.start(begins.none() ? config.debezium() : SnapshotMode.begun(config.debezium()));
-            lockHeartbeat.follow(task);
-            begun = true;
+            task.start(start.isEmpty() ? config.debezium() : SnapshotMode.forRestart(config.debezium()));
+            lockHeartbeat.track(task);
+            started = true;
         }
     }
 
     @Override
     public List<SourceRecord> poll() throws InterruptedException {
-        if (rows != null && rows.isComplete()) {
-            pending = this::readChanges;
+        if (snapshot != null && snapshot.isComplete()) {
+            pending = this::startDebeziumTask;
         }
         if (pending != null) {
             stopReading();
             pending.run();
             pending = null;
         }
-        RowsAgain reading = rows;
+        RepeatedSnapshot currentSnapshot = snapshot;
         SourceTask task = debezium;
-        if (stopped || reading == null && task == null) {
+        if (stopped || currentSnapshot == null && task == null) {
             // stop() ran concurrently and may have missed the task that was just started.
             stopReading();
             return null;
         }
         List<SourceRecord> polled;
         try (var _ = PluginScope.of(plugin.loader())) {
-            polled = reading == null ? task.poll() : reading.poll();
+            polled = currentSnapshot == null ? task.poll() : currentSnapshot.poll();
         } catch (RetriableException e) {
             BinlogPosition before = latest;
-            boolean rowsFirst = reading != null;
-            if (before.isInterrupted() || !before.none() && SnapshotMode.of(config.debezium()).eachStart()) {
+            boolean forceSnapshot = currentSnapshot != null;
+            if (before.isInterrupted() || !before.isEmpty() && SnapshotMode.of(config.debezium()).eachStart()) {
                 // Debezium would take a new snapshot and miss the rows that are deleted until then.
-                pending = () -> begin(before, rowsFirst);
+                pending = () -> startFrom(before, forceSnapshot);
             }
             throw e;
         } finally {
-            lockHeartbeat.follow(reading == null ? task : reading.task());
+            lockHeartbeat.track(currentSnapshot == null ? task : currentSnapshot.task());
         }
-        polled = link.resends().stamp(polled == null ? List.of() : polled);
-        stall.polled(!polled.isEmpty(), System.nanoTime() / 1_000_000, config.server());
+        polled = link.resends().addToOffsets(polled == null ? List.of() : polled);
+        stallDetector.onPoll(!polled.isEmpty(), System.nanoTime() / 1_000_000, config.server());
         // The runtime expects null for "no records"; Debezium returns an empty list. During a stop the queue is being
         // drained, so records before these may be missing.
         if (polled.isEmpty() || stopped) {
             return null;
         }
-        List<SourceRecord> told = BinlogPosition.withoutThoseOfDefinitions(polled);
-        BinlogPosition reached = BinlogPosition.of(told.getLast());
-        latest = reached.none() ? latest : reached;
-        if (reading == null && !from.none() && reached.isInterrupted()) {
-            LOG.warn(SnapshotMode.anew(config.connector(), "the server has purged the binlog at the stored offset"));
-            from = BinlogPosition.NONE;
+        List<SourceRecord> changes = BinlogPosition.withoutInitialSchemaOffsets(polled);
+        BinlogPosition reached = BinlogPosition.of(changes.getLast());
+        latest = reached.isEmpty() ? latest : reached;
+        if (currentSnapshot == null && !streamFrom.isEmpty() && reached.isInterrupted()) {
+            LOG.warn(SnapshotMode.resnapshotWarning(config.connector(), "the server has purged the binlog at the stored offset"));
+            streamFrom = BinlogPosition.NONE;
         }
-        link.unsigned().addHeaders(told);
-        return records.complete(heartbeats.withoutTopic(told));
+        link.unsigned().addHeaders(changes);
+        return records.complete(heartbeats.withoutTopic(changes));
     }
 
     private void stopReading() {
-        RowsAgain reading = rows;
+        RepeatedSnapshot currentSnapshot = snapshot;
         SourceTask task = debezium;
-        rows = null;
+        snapshot = null;
         debezium = null;
-        if (reading != null || task != null) {
+        if (currentSnapshot != null || task != null) {
             try (var _ = PluginScope.of(plugin.loader())) {
-                if (reading != null) {
-                    reading.stop();
+                if (currentSnapshot != null) {
+                    currentSnapshot.stop();
                 }
                 if (task != null) {
-                    Stopping.stop(task);
+                    TaskStopper.stop(task);
                 }
             } finally {
-                lockHeartbeat.end();
+                lockHeartbeat.stop();
             }
         }
     }
@@ -253,7 +253,7 @@ public final class BinlogSourceTask extends SourceTask {
         }
         String id = UUID.randomUUID().toString();
         try (var _ = PluginScope.of(plugin.loader())) {
-            plugin.loader().loadClass(SignalsLoader.HOOKS + "LogSignals").getMethod("send", SourceTask.class, String.class, String.class, String.class).invoke(null, task, id, type, data);
+            plugin.loader().loadClass(HookClassLoader.HOOKS + "LogSignals").getMethod("send", SourceTask.class, String.class, String.class, String.class).invoke(null, task, id, type, data);
         } catch (ReflectiveOperationException e) {
             throw new ConnectException("cannot send a signal to the Debezium task of connector " + config.connector() + ": " + e, e);
         }

@@ -54,7 +54,7 @@ public final class CaptureLink {
     }
 
     SourceTask newDebeziumTask(DebeziumPlugin plugin) {
-        debeziumTask = plugin.make(plugin.kind().taskClass(), SourceTask.class);
+        debeziumTask = plugin.newInstance(plugin.kind().taskClass(), SourceTask.class);
         return debeziumTask;
     }
 
@@ -62,7 +62,7 @@ public final class CaptureLink {
         return config.debezium();
     }
 
-    public boolean takesRows() {
+    public boolean takesSnapshot() {
         return SnapshotMode.of(config.debezium()).rows();
     }
 
@@ -78,13 +78,13 @@ public final class CaptureLink {
         return resends;
     }
 
-    public static String cascade(String table) {
+    public static String cascadeWarning(String table) {
         return "table " + table + " has a foreign key with ON DELETE or ON UPDATE CASCADE or SET NULL; the server does not log the rows that such a key changes, so they remain unchanged"
                 + " in downstream copies: give the copy the same foreign key, or let the application change those rows itself";
     }
 
     /** @throws ConnectException if two of the tables would share a topic */
-    public static void requireOwnTopics(Map<String, String> debezium, Collection<SqlStatement.Name> tables) {
+    public static void requireDistinctTopics(Map<String, String> debezium, Collection<SqlStatement.Name> tables) {
         Map<String, SqlStatement.Name> owners = new HashMap<>();
         for (SqlStatement.Name table : tables) {
             String topic = TableTopics.topic(debezium, table.database(), table.table());

@@ -14,31 +14,31 @@ import org.osgi.framework.wiring.BundleWiring;
  * Debezium's MariaDB or MySQL connector with its JDBC driver. It is a separate plugin because each user must accept the
  * driver's licence (LGPL, GPL).
  */
-record DebeziumPlugin(Kind kind, ClassLoader loader) {
+record DebeziumPlugin(ServerKind kind, ClassLoader loader) {
 
     /** For tasks: lets the runtime choose the plugin, so that it knows which tasks to hand over on a plugin update. */
-    static DebeziumPlugin of(Kind kind, Function<Predicate<ClassLoader>, ClassLoader> plugins) {
+    static DebeziumPlugin of(ServerKind kind, Function<Predicate<ClassLoader>, ClassLoader> plugins) {
         ClassLoader chosen = plugins.apply(loader -> loader.getResource(classFile(kind)) != null);
-        return chosen == null ? of(kind) : new DebeziumPlugin(kind, new SignalsLoader(chosen));
+        return chosen == null ? of(kind) : new DebeziumPlugin(kind, new HookClassLoader(chosen));
     }
 
-    private static String classFile(Kind kind) {
+    private static String classFile(ServerKind kind) {
         return kind.connectorClass().replace('.', '/') + ".class";
     }
 
     /** @throws ConnectException with the install command if the plugin is not installed */
-    static DebeziumPlugin of(Kind kind) {
+    static DebeziumPlugin of(ServerKind kind) {
         String file = classFile(kind);
         Bundle own = FrameworkUtil.getBundle(DebeziumPlugin.class);
         if (own == null || own.getBundleContext() == null) {
             if (DebeziumPlugin.class.getClassLoader().getResource(file) != null) {
-                return new DebeziumPlugin(kind, new SignalsLoader(DebeziumPlugin.class.getClassLoader()));
+                return new DebeziumPlugin(kind, new HookClassLoader(DebeziumPlugin.class.getClassLoader()));
             }
         } else {
             for (Bundle bundle : own.getBundleContext().getBundles()) {
                 BundleWiring wiring = bundle.getState() == Bundle.ACTIVE ? bundle.adapt(BundleWiring.class) : null;
                 if (wiring != null && wiring.getClassLoader() != null && wiring.getClassLoader().getResource(file) != null) {
-                    return new DebeziumPlugin(kind, new SignalsLoader(wiring.getClassLoader()));
+                    return new DebeziumPlugin(kind, new HookClassLoader(wiring.getClassLoader()));
                 }
             }
         }
@@ -47,7 +47,7 @@ record DebeziumPlugin(Kind kind, ClassLoader loader) {
     }
 
     /** Instantiates a class of the plugin. Like all calls into the plugin, this must run in its scope. */
-    <T> T make(String className, Class<T> type) {
+    <T> T newInstance(String className, Class<T> type) {
         try {
             return type.cast(loader.loadClass(className).getConstructor().newInstance());
         } catch (ReflectiveOperationException e) {

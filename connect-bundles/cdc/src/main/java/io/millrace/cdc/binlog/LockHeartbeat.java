@@ -18,14 +18,14 @@ final class LockHeartbeat {
     private Object coordinator;
 
     /** Call after the task starts and after each poll: Debezium replaces its coordinator when it restarts itself. */
-    synchronized void follow(SourceTask task) {
+    synchronized void track(SourceTask task) {
         try {
             if (coordinatorField == null || !coordinatorField.getDeclaringClass().isInstance(task)) {
                 coordinatorField = Internals.field(task, "coordinator");
             }
             Object current = coordinatorField.get(task);
             if (current != coordinator) {
-                end();
+                stop();
                 coordinator = current;
             }
         } catch (ReflectiveOperationException e) {
@@ -34,7 +34,7 @@ final class LockHeartbeat {
     }
 
     /** Call after the task has stopped. */
-    synchronized void end() {
+    synchronized void stop() {
         try {
             Object snapshot = coordinator == null ? null : Internals.get(coordinator, "snapshotSource");
             if (snapshot != null && Internals.get(snapshot, "lockKeepAliveExecutor") instanceof ExecutorService executor) {

@@ -13,13 +13,13 @@ import java.util.Set;
 /** Finds features of captured tables that make their change records incomplete or wrong. */
 final class LogGaps {
 
-    private static final String OF_USERS = " table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
+    private static final String USER_SCHEMAS = " table_schema NOT IN ('mysql', 'information_schema', 'performance_schema', 'sys')";
     /** MariaDB shows referential_constraints only to users with more than SELECT. */
     private static final String WITH_FOREIGN_KEYS = "SELECT DISTINCT table_schema, table_name FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL AND"
-            + OF_USERS + " ORDER BY 1, 2";
+            + USER_SCHEMAS + " ORDER BY 1, 2";
     private static final String COLUMNS = "SELECT table_schema, table_name, column_name, CASE WHEN generation_expression = 'ROW END' THEN 'period' WHEN data_type = 'datetime'"
             + " THEN 'datetime' ELSE 'compressed' END FROM information_schema.columns WHERE (generation_expression = 'ROW END' OR data_type = 'datetime'"
-            + " OR column_type LIKE '%COMPRESSED*/') AND" + OF_USERS + " ORDER BY 1, 2, 3";
+            + " OR column_type LIKE '%COMPRESSED*/') AND" + USER_SCHEMAS + " ORDER BY 1, 2, 3";
 
     private LogGaps() {}
 
@@ -29,7 +29,7 @@ final class LogGaps {
         for (List<String> row : BinlogServer.rows(connection, WITH_FOREIGN_KEYS, 2)) {
             Name table = new Name(row.get(0), row.get(1));
             if (captured.contains(table) && cascades(connection, table)) {
-                gaps.add(CaptureLink.cascade(table.toString()));
+                gaps.add(CaptureLink.cascadeWarning(table.toString()));
             }
         }
         for (List<String> row : BinlogServer.rows(connection, COLUMNS, 4)) {

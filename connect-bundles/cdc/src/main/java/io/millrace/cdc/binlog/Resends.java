@@ -24,7 +24,7 @@ public final class Resends {
 
     private sealed interface State {}
 
-    private record Wanted(long fromMs) implements State {}
+    private record Pending(long fromMs) implements State {}
 
     private record Requested() implements State {}
 
@@ -39,8 +39,8 @@ public final class Resends {
     }
 
     /** @return true unless the table was already pending or being read */
-    public synchronized boolean want(Name table) {
-        return tables.put(table, new Wanted(Long.MIN_VALUE)) == null;
+    public synchronized boolean add(Name table) {
+        return tables.put(table, new Pending(Long.MIN_VALUE)) == null;
     }
 
     public synchronized boolean contains(Name table) {
@@ -51,7 +51,7 @@ public final class Resends {
         return tables.isEmpty();
     }
 
-    public synchronized void forget(Name table) {
+    public synchronized void remove(Name table) {
         tables.remove(table);
     }
 
@@ -62,17 +62,17 @@ public final class Resends {
     public synchronized List<Name> request(long nowMs) {
         List<Name> due = new ArrayList<>();
         tables.replaceAll((table, state) -> {
-            if (state instanceof Wanted wanted && wanted.fromMs <= nowMs) {
+            if (state instanceof Pending waiting && waiting.fromMs <= nowMs) {
                 due.add(table);
                 return new Requested();
             }
-            return state instanceof Requested ? new Wanted(nowMs + RETRY_MS) : state;
+            return state instanceof Requested ? new Pending(nowMs + RETRY_MS) : state;
         });
         return due;
     }
 
     /** Marks a table as read, and returns it if it was requested and not altered again since. */
-    public synchronized Optional<Name> read(String table) {
+    public synchronized Optional<Name> markRead(String table) {
         Optional<Name> found = tables.keySet().stream().filter(name -> name.toString().equals(table) && tables.get(name) instanceof Requested).findFirst();
         found.ifPresent(name -> tables.put(name, new Read(2 * queueSize)));
         return found;
@@ -84,7 +84,7 @@ public final class Resends {
     }
 
     synchronized List<String> warnings() {
-        return tables.entrySet().stream().filter(table -> table.getValue() instanceof Wanted wanted && wanted.fromMs != Long.MIN_VALUE)
+        return tables.entrySet().stream().filter(table -> table.getValue() instanceof Pending waiting && waiting.fromMs != Long.MIN_VALUE)
                 .map(table -> "the rows of " + table.getKey() + " were changed by ALTER TABLE and the new snapshot has failed; it will be retried, see the node's log for the cause").toList();
     }
 
@@ -92,13 +92,13 @@ public final class Resends {
         if (offset != null && offset.get(OFFSET_KEY) instanceof String stored) {
             for (String table : stored.split(",")) {
                 String[] parts = table.split(":", 2);
-                want(new Name(URLDecoder.decode(parts[0], StandardCharsets.UTF_8), URLDecoder.decode(parts[1], StandardCharsets.UTF_8)));
+                add(new Name(URLDecoder.decode(parts[0], StandardCharsets.UTF_8), URLDecoder.decode(parts[1], StandardCharsets.UTF_8)));
             }
         }
     }
 
     /** Returns the records of one poll with the pending tables added to their offsets. */
-    synchronized List<SourceRecord> stamp(List<SourceRecord> polled) {
+    synchronized List<SourceRecord> addToOffsets(List<SourceRecord> polled) {
         if (tables.isEmpty()) {
             return polled;
         }

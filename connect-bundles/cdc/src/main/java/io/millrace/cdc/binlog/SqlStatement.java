@@ -43,7 +43,7 @@ public final class SqlStatement {
     private final List<Name> redefined = new ArrayList<>();
     private final List<Name> emptied = new ArrayList<>();
     private final String verb;
-    private int at;
+    private int position;
 
     /** @param database the session's default database, for unqualified names */
     public SqlStatement(String sql, String database) {
@@ -51,12 +51,12 @@ public final class SqlStatement {
         this.database = database;
         this.tokens = tokens(sql);
         if (word(0).equals("SET") && word(1).equals("STATEMENT")) {
-            while (at < tokens.size() && !take("FOR")) {
-                at++;
+            while (position < tokens.size() && !accept("FOR")) {
+                position++;
             }
         }
-        verb = word(at++);
-        read();
+        verb = word(position++);
+        parse();
     }
 
     /** Returns the tables that it creates, alters, renames, truncates or drops. */
@@ -125,9 +125,9 @@ public final class SqlStatement {
         return new SqlStatement("TRUNCATE " + quoted, "").tables.getFirst();
     }
 
-    private void read() {
+    private void parse() {
         if (truncates()) {
-            take("TABLE");
+            accept("TABLE");
             table();
             return;
         }
@@ -135,22 +135,22 @@ public final class SqlStatement {
             return;
         }
         Set<String> modifiers = new HashSet<>();
-        while (MODIFIERS.contains(word(at))) {
-            modifiers.add(word(at++));
+        while (MODIFIERS.contains(word(position))) {
+            modifiers.add(word(position++));
         }
-        if (take("INDEX")) {
-            while (at < tokens.size() && !take("ON")) {
-                at++;
+        if (accept("INDEX")) {
+            while (position < tokens.size() && !accept("ON")) {
+                position++;
             }
             table();
-        } else if (!modifiers.contains("TEMPORARY") && (take("TABLE") || take("TABLES"))) {
+        } else if (!modifiers.contains("TEMPORARY") && (accept("TABLE") || accept("TABLES"))) {
             switch (verb) {
                 case "ALTER" -> alter(table());
                 case "RENAME" -> rename();
                 case "DROP" -> {
                     do {
                         emptied.add(table());
-                    } while (take(","));
+                    } while (accept(","));
                 }
                 default -> {
                     Name created = table();
@@ -166,29 +166,29 @@ public final class SqlStatement {
         List<Name> sources = new ArrayList<>();
         do {
             sources.add(table());
-            while (at < tokens.size() && !take("TO")) {
-                at++;
+            while (position < tokens.size() && !accept("TO")) {
+                position++;
             }
             Name target = table();
             filled.add(target);
             if (sources.contains(target)) {
                 emptied.add(target);
             }
-        } while (take(","));
+        } while (accept(","));
     }
 
     private void alter(Name table) {
-        if (take("WAIT")) {
-            at++;
+        if (accept("WAIT")) {
+            position++;
         }
-        take("NOWAIT");
-        while (at < tokens.size()) {
+        accept("NOWAIT");
+        while (position < tokens.size()) {
             int end = endOfClause();
-            List<String> words = IntStream.range(at, end).mapToObj(this::word).toList();
-            String second = word(at + 1);
-            switch (word(at++)) {
+            List<String> words = IntStream.range(position, end).mapToObj(this::word).toList();
+            String second = word(position + 1);
+            switch (word(position++)) {
                 case "ADD" -> {
-                    if (!NOT_COLUMNS.contains(second) && givesValues(words)) {
+                    if (!NOT_COLUMNS.contains(second) && fillsExistingRows(words)) {
                         filled.add(table);
                     }
                 }
@@ -207,17 +207,17 @@ public final class SqlStatement {
                     if (second.equals("COLUMN")) {
                         filled.add(table);
                     } else if (!NOT_COLUMNS.contains(second)) {
-                        at += second.equals("TO") || second.equals("AS") ? 1 : 0;
+                        position += second.equals("TO") || second.equals("AS") ? 1 : 0;
                         filled.add(table());
                     }
                 }
                 default -> { }
             }
-            at = end + 1;
+            position = end + 1;
         }
     }
 
-    private static boolean givesValues(List<String> column) {
+    private static boolean fillsExistingRows(List<String> column) {
         return IntStream.range(0, column.size()).anyMatch(i -> switch (column.get(i)) {
             case "NOT" -> i + 1 < column.size() && column.get(i + 1).equals("NULL");
             case "DEFAULT" -> i + 1 == column.size() || !column.get(i + 1).equals("NULL");
@@ -228,7 +228,7 @@ public final class SqlStatement {
 
     private int endOfClause() {
         int depth = 0;
-        int end = at;
+        int end = position;
         for (; end < tokens.size() && (depth > 0 || !word(end).equals(",")); end++) {
             depth += word(end).equals("(") ? 1 : word(end).equals(")") ? -1 : 0;
         }
@@ -236,19 +236,19 @@ public final class SqlStatement {
     }
 
     private Name table() {
-        if (take("IF")) {
-            take("NOT");
-            take("EXISTS");
+        if (accept("IF")) {
+            accept("NOT");
+            accept("EXISTS");
         }
-        String first = text(at++);
-        Name name = take(".") ? new Name(first, text(at++)) : new Name(database, first);
+        String first = text(position++);
+        Name name = accept(".") ? new Name(first, text(position++)) : new Name(database, first);
         tables.add(name);
         return name;
     }
 
-    private boolean take(String word) {
-        boolean found = word(at).equals(word);
-        at += found ? 1 : 0;
+    private boolean accept(String word) {
+        boolean found = word(position).equals(word);
+        position += found ? 1 : 0;
         return found;
     }
 

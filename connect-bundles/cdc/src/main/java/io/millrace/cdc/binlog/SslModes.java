@@ -9,8 +9,8 @@ final class SslModes {
     private SslModes() {}
 
     /** @throws ConfigException if that server's driver has no such mode */
-    static String of(Kind kind, String mode) {
-        boolean mysql = kind == Kind.MYSQL;
+    static String of(ServerKind kind, String mode) {
+        boolean mysql = kind == ServerKind.MYSQL;
         String translated = switch (mode.strip().toLowerCase(Locale.ROOT).replace('_', '-')) {
             case "disable", "disabled" -> mysql ? "disabled" : "disable";
             case "prefer", "preferred" -> mysql ? "preferred" : null;

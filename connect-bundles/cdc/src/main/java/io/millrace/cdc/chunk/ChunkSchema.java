@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public final class ChunkSchema extends PostgresSchema {
 
-    private static final Set<String> GONE = Set.of("42P01", "3F000");
+    private static final Set<String> UNDEFINED_OBJECT_STATES = Set.of("42P01", "3F000");
 
     private final PostgresSchema streamed;
     private final PostgresConnection database;
@@ -55,7 +55,7 @@ public final class ChunkSchema extends PostgresSchema {
      */
     @Override
     public Table tableFor(TableId id) {
-        Table table = isFilteredOut(id) ? null : locked(id);
+        Table table = isFilteredOut(id) ? null : lockAndRead(id);
         // Column.equals ignores the case of names.
         if (table != null && !(table.equals(latest) && table.retrieveColumnNames().equals(latest.retrieveColumnNames()))) {
             buildAndRegisterSchema(table);
@@ -68,14 +68,14 @@ public final class ChunkSchema extends PostgresSchema {
         return table;
     }
 
-    private Table locked(TableId id) {
+    private Table lockAndRead(TableId id) {
         try {
             // Release the lock on the previous table, and clear a failed transaction.
             release(database.connection());
             try (Statement lock = database.connection().createStatement()) {
                 lock.execute("SELECT FROM " + database.quotedTableIdString(id) + " LIMIT 0");
             } catch (SQLException e) {
-                if (!GONE.contains(String.valueOf(e.getSQLState()))) {
+                if (!UNDEFINED_OBJECT_STATES.contains(String.valueOf(e.getSQLState()))) {
                     throw e;
                 }
                 release(database.connection());

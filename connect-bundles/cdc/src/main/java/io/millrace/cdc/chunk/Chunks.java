@@ -28,7 +28,7 @@ public final class Chunks {
     final DataChangeEventListener<PostgresPartition> listener;
     private final ErrorHandler errors;
     /** The connection on which the chunk started. Debezium would silently reconnect if it is lost. */
-    private Connection reading;
+    private Connection chunkConnection;
 
     public Chunks(PostgresConnectorConfig config, ChunkSchema schema, EventDispatcher<PostgresPartition, TableId> dispatcher,
             DataChangeEventListener<PostgresPartition> listener, ErrorHandler errors) {
@@ -41,7 +41,7 @@ public final class Chunks {
 
     void begin() {
         try {
-            reading = schema.database().connection();
+            chunkConnection = schema.database().connection();
         } catch (SQLException e) {
             throw new DebeziumException(e);
         }
@@ -53,15 +53,15 @@ public final class Chunks {
         window.clear();
         read.forEach((key, row) -> window.put(RowKey.of(key), row));
         try {
-            if (reading == null) {
+            if (chunkConnection == null) {
                 throw new SQLException("the server is unreachable");
             }
-            ChunkSchema.release(reading);
-        } catch (SQLException lost) {
+            ChunkSchema.release(chunkConnection);
+        } catch (SQLException e) {
             // Debezium would skip the rest of the table. Restart the task instead, at the last emitted row.
-            errors.setProducerThrowable(lost);
+            errors.setProducerThrowable(e);
         } finally {
-            reading = null;
+            chunkConnection = null;
         }
     }
 
@@ -69,7 +69,7 @@ public final class Chunks {
     ChangeRecordEmitter<PostgresPartition> emitter(TableId table, ChangeRecordEmitter<PostgresPartition> row) {
         return new ChangeRecordEmitter<>() {
             @Override
-            public void emitChangeRecords(DataCollectionSchema streamed, Receiver<PostgresPartition> ofStreamed) throws InterruptedException {
+            public void emitChangeRecords(DataCollectionSchema streamed, Receiver<PostgresPartition> streamReceiver) throws InterruptedException {
                 row.emitChangeRecords(schema.schemaFor(table), (partition, read, operation, key, value, offset, _) -> dispatcher
                         .getIncrementalSnapshotChangeEventReceiver(listener).changeRecord(partition, read, operation, key, value, offset, headers()));
             }

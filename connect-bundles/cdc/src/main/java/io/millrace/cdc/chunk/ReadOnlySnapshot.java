@@ -19,8 +19,8 @@ public final class ReadOnlySnapshot extends PostgresReadOnlyIncrementalSnapshotC
     private final Chunks chunks;
 
     public ReadOnlySnapshot(Chunks chunks, Clock clock, SnapshotProgressListener<PostgresPartition> progress,
-            NotificationService<PostgresPartition, PostgresOffsetContext> notices) {
-        super(chunks.config, chunks.schema.database(), chunks.dispatcher, chunks.schema, clock, progress, chunks.listener, notices);
+            NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
+        super(chunks.config, chunks.schema.database(), chunks.dispatcher, chunks.schema, clock, progress, chunks.listener, notifications);
         this.chunks = chunks;
     }
 

@@ -18,8 +18,8 @@ public final class SignalledSnapshot extends SignalBasedIncrementalSnapshotChang
     private final Chunks chunks;
 
     public SignalledSnapshot(Chunks chunks, Clock clock, SnapshotProgressListener<PostgresPartition> progress,
-            NotificationService<PostgresPartition, PostgresOffsetContext> notices) {
-        super(chunks.config, chunks.schema.database(), chunks.dispatcher, chunks.schema, clock, progress, chunks.listener, notices);
+            NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
+        super(chunks.config, chunks.schema.database(), chunks.dispatcher, chunks.schema, clock, progress, chunks.listener, notifications);
         this.chunks = chunks;
     }
 

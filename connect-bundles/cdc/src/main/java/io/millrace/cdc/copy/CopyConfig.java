@@ -54,17 +54,17 @@ record CopyConfig(String name, CopySettings settings, long retentionMs) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,99}");
 
     /** @throws ConfigException naming the setting */
-    static CopyConfig of(Map<String, String> given) {
-        String name = given.getOrDefault("name", "");
+    static CopyConfig of(Map<String, String> properties) {
+        String name = properties.getOrDefault("name", "");
         if (!NAME.matcher(name).matches()) {
             throw new ConfigException("a copy's name must have 1 to 100 letters, digits, - or _, and start with a letter or digit");
         }
-        given.forEach((key, value) -> {
+        properties.forEach((key, value) -> {
             if (FIXED.containsKey(key) ? !FIXED.get(key).equals(value) : !DEFINITION.names().contains(key) && !RUNTIME.contains(key) && !key.startsWith("header.converter")) {
                 throw new ConfigException("a copy has no setting " + key + "; its settings are " + String.join(", ", DEFINITION.names()));
             }
         });
-        AbstractConfig config = new AbstractConfig(DEFINITION, given, false);
+        AbstractConfig config = new AbstractConfig(DEFINITION, properties, false);
         Rules rules = new Rules(config.getList("tables"), config.getList("exclude.tables"), renames(config), columnRules(config),
                 config.getString("on.invalid.value").equals("replace"));
         String readable = name.toLowerCase(Locale.ROOT).replace('-', '_');

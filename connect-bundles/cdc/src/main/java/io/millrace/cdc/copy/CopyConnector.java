@@ -35,9 +35,9 @@ public final class CopyConnector extends SourceConnector {
     private Map<String, String> properties = Map.of();
 
     @Override
-    public void start(Map<String, String> given) {
-        CopyConfig.of(given);
-        properties = Map.copyOf(given);
+    public void start(Map<String, String> configs) {
+        CopyConfig.of(configs);
+        properties = Map.copyOf(configs);
     }
 
     @Override
@@ -65,11 +65,11 @@ public final class CopyConnector extends SourceConnector {
     }
 
     @Override
-    public Config validate(Map<String, String> given) {
-        Map<String, ConfigValue> values = CopyConfig.DEFINITION.validateAll(given);
+    public Config validate(Map<String, String> configs) {
+        Map<String, ConfigValue> values = CopyConfig.DEFINITION.validateAll(configs);
         if (values.values().stream().allMatch(value -> value.errorMessages().isEmpty())) {
             try {
-                Preflight.of(CopyConfig.of(given).settings()).problems().forEach(values.get(CopyConfig.SOURCE)::addErrorMessage);
+                Preflight.of(CopyConfig.of(configs).settings()).problems().forEach(values.get(CopyConfig.SOURCE)::addErrorMessage);
             } catch (ConfigException e) {
                 values.get(CopyConfig.SOURCE).addErrorMessage(e.getMessage());
             } finally {
@@ -80,17 +80,17 @@ public final class CopyConnector extends SourceConnector {
     }
 
     /** Runs the checks of {@link #validate}, and also returns the warnings and the tables. */
-    public Map<String, Object> connectorCheck(Map<String, String> given) {
+    public Map<String, Object> connectorCheck(Map<String, String> configs) {
         try {
-            Preflight found = Preflight.of(CopyConfig.of(given).settings());
+            Preflight found = Preflight.of(CopyConfig.of(configs).settings());
             return Map.of("problems", found.problems(), "warnings", found.warnings(), "tables", found.tables());
         } finally {
             Drivers.deregister();
         }
     }
 
-    public Map<String, Object> connectorDetails(Map<String, String> given) {
-        CopyConfig config = CopyConfig.of(given);
+    public Map<String, Object> connectorDetails(Map<String, String> configs) {
+        CopyConfig config = CopyConfig.of(configs);
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("name", config.name());
         details.put("source", config.settings().source().displayUrl());
@@ -100,21 +100,21 @@ public final class CopyConnector extends SourceConnector {
     }
 
     /** Starts {@code {"type": "verify"}}, {@code repair} or {@code cutover}; the details show the result under {@code operation}. */
-    public Map<String, Object> connectorSignal(Map<String, String> given, Map<String, Object> signal) {
-        String name = CopyConfig.of(given).name();
+    public Map<String, Object> connectorSignal(Map<String, String> configs, Map<String, Object> signal) {
+        String name = CopyConfig.of(configs).name();
         return RunningCopy.find(name).orElseThrow(() -> new ConnectException("copy " + name + " is not running; see millrace copy status " + name))
                 .start(String.valueOf(signal.get("type")));
     }
 
     /** Removes the slot, the publication, the topic and the copy's state. The copied tables remain. */
-    public boolean connectorDeleted(Map<String, String> given) {
-        connectorCleanUp(given);
+    public boolean connectorDeleted(Map<String, String> configs) {
+        connectorCleanUp(configs);
         return true;
     }
 
     /** @return a map whose {@code warnings} list the objects that could not be removed */
-    public Map<String, Object> connectorCleanUp(Map<String, String> given) {
-        CopyConfig config = CopyConfig.of(given);
+    public Map<String, Object> connectorCleanUp(Map<String, String> configs) {
+        CopyConfig config = CopyConfig.of(configs);
         CopySettings settings = config.settings();
         List<String> warnings = new ArrayList<>();
         try (Connections connections = new Connections()) {

@@ -31,8 +31,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 /** The copy's topic: one partition of frames, in the source's commit order. */
 final class CopyTopic implements FrameSource, AutoCloseable {
 
-    private static final Duration WAIT = Duration.ofMillis(50);
-    private static final int ADMIN_SECONDS = 15;
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
+    private static final int ADMIN_TIMEOUT_SECONDS = 15;
 
     private final TopicPartition partition;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -60,12 +60,12 @@ final class CopyTopic implements FrameSource, AutoCloseable {
         administer(config, "deleted", UnknownTopicOrPartitionException.class, admin -> admin.deleteTopics(List.of(config.topic())).all());
     }
 
-    private static void administer(CopyConfig config, String verb, Class<? extends Exception> harmless, Function<Admin, Future<Void>> request) {
+    private static void administer(CopyConfig config, String verb, Class<? extends Exception> ignored, Function<Admin, Future<Void>> request) {
         Admin admin = Admin.create(clientSettings(config));
         try {
-            request.apply(admin).get(ADMIN_SECONDS, TimeUnit.SECONDS);
+            request.apply(admin).get(ADMIN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            if (!harmless.isInstance(e.getCause())) {
+            if (!ignored.isInstance(e.getCause())) {
                 throw new ConnectException("topic " + config.topic() + " could not be " + verb + ": " + Objects.requireNonNullElse(e.getCause(), e), e);
             }
         } catch (InterruptedException e) {
@@ -83,7 +83,7 @@ final class CopyTopic implements FrameSource, AutoCloseable {
     @Override
     public Frame next() {
         if (!records.hasNext()) {
-            records = consumer.poll(WAIT).iterator();
+            records = consumer.poll(POLL_TIMEOUT).iterator();
         }
         while (records.hasNext()) {
             ConsumerRecord<byte[], byte[]> next = records.next();

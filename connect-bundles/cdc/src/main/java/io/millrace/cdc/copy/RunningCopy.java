@@ -83,7 +83,7 @@ final class RunningCopy implements HealthCheck {
         taskErrors.compute(task, (_, _) -> error);
     }
 
-    void applying(Applier current) {
+    void setApplier(Applier current) {
         applier = current;
     }
 

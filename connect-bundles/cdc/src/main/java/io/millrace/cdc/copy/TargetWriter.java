@@ -29,7 +29,7 @@ final class TargetWriter implements CopyTask.Role {
             CopyTopic.create(config);
             topic = new CopyTopic(config);
             applier = new Applier(config.settings(), connections, topic);
-            copy.applying(applier);
+            copy.setApplier(applier);
         }
         long start = System.nanoTime();
         while (System.nanoTime() - start < POLL_NANOS) {

@@ -9,9 +9,9 @@ final class SharedPartition extends PostgresPartition {
 
     private final Map<String, String> source;
 
-    SharedPartition(PostgresPartition made) {
-        super(made.getSourcePartition().get("server"), made.getLoggingContext().get(LoggingContext.DATABASE_NAME));
-        source = made.getSourcePartition();
+    SharedPartition(PostgresPartition original) {
+        super(original.getSourcePartition().get("server"), original.getLoggingContext().get(LoggingContext.DATABASE_NAME));
+        source = original.getSourcePartition();
     }
 
     @Override

@@ -21,11 +21,11 @@ public final class StreamSignals implements SignalChannelReader {
     /** The channel's name in {@code signal.enabled.channels}. */
     public static final String NAME = "millrace";
 
-    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
-    private volatile Thread heeding;
+    private final Queue<PendingSignal> pending = new ConcurrentLinkedQueue<>();
+    private volatile Thread processingThread;
     /** Used only by the thread that processes signals. */
-    private long reached;
-    private volatile boolean isLeft;
+    private long receivedLsn;
+    private volatile boolean usesSignalThread;
 
     public static StreamSignals of(BaseSourceTask<?, ?> task) {
         return task.getAvailableSignalChannels().stream().filter(StreamSignals.class::isInstance).map(StreamSignals.class::cast).findFirst()
@@ -43,23 +43,23 @@ public final class StreamSignals implements SignalChannelReader {
      * @param lsn changes up to this LSN are streamed first. Otherwise older changes would follow the snapshot rows and
      *     overwrite them, without the columns that were added since
      */
-    public void send(SignalRecord signal, long place) {
-        waiting.add(new Waiting(signal, place));
+    public void send(SignalRecord signal, long lsn) {
+        pending.add(new PendingSignal(signal, lsn));
     }
 
     /** Whether any signals have not been processed yet. */
-    public boolean isWaiting() {
-        return !waiting.isEmpty();
+    public boolean hasPending() {
+        return !pending.isEmpty();
     }
 
     /** Lets Debezium's signal thread process the signals, for versions that give no access to the streaming thread. */
-    public void leave() {
-        isLeft = true;
+    public void useSignalThread() {
+        usesSignalThread = true;
     }
 
     /** Processes the queued signals. Call on the streaming thread. */
-    public void heed(SignalProcessor<?, ?> processor) {
-        heed(processor, () -> Long.MAX_VALUE);
+    public void process(SignalProcessor<?, ?> processor) {
+        process(processor, () -> Long.MAX_VALUE);
     }
 
     /**
@@ -67,16 +67,16 @@ public final class StreamSignals implements SignalChannelReader {
      *
      * @param lsn supplies the last received LSN
      */
-    public void heed(SignalProcessor<?, ?> processor, LongSupplier place) {
-        Waiting first = waiting.peek();
+    public void process(SignalProcessor<?, ?> processor, LongSupplier lsn) {
+        PendingSignal first = pending.peek();
         if (first == null) {
             return;
         }
-        reached = place.getAsLong();
-        if (first.place <= reached) {
-            heeding = Thread.currentThread();
+        receivedLsn = lsn.getAsLong();
+        if (first.lsn <= receivedLsn) {
+            processingThread = Thread.currentThread();
             processor.process();
-            heeding = null;
+            processingThread = null;
         }
     }
 
@@ -84,10 +84,10 @@ public final class StreamSignals implements SignalChannelReader {
     @Override
     public List<SignalRecord> read() {
         List<SignalRecord> signals = new ArrayList<>();
-        if (isLeft || heeding == Thread.currentThread()) {
-            for (Waiting first = waiting.peek(); first != null && (isLeft || first.place <= reached); first = waiting.peek()) {
+        if (usesSignalThread || processingThread == Thread.currentThread()) {
+            for (PendingSignal first = pending.peek(); first != null && (usesSignalThread || first.lsn <= receivedLsn); first = pending.peek()) {
                 signals.add(first.signal);
-                waiting.remove(first);
+                pending.remove(first);
             }
         }
         return signals;
@@ -105,8 +105,8 @@ public final class StreamSignals implements SignalChannelReader {
 
     @Override
     public void close() {
-        waiting.clear();
+        pending.clear();
     }
 
-    private record Waiting(SignalRecord signal, long place) {}
+    private record PendingSignal(SignalRecord signal, long lsn) {}
 }

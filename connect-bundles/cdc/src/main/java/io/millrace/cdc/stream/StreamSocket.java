@@ -28,12 +28,12 @@ final class StreamSocket extends Socket {
     /** The timeout currently set on the socket. Guarded by {@link #reading}, like the next field. */
     private int appliedMs;
     /** The byte that {@link #await} has read ahead. */
-    private int ahead = NOTHING;
+    private int readAhead = NOTHING;
 
     /** Finds the socket underlying the driver's socket, which is a wrapper when TLS is used. */
-    static Optional<StreamSocket> below(Socket used) {
-        return OPEN.stream().filter(socket -> socket == used || used.getLocalSocketAddress().equals(socket.getLocalSocketAddress())
-                && used.getRemoteSocketAddress().equals(socket.getRemoteSocketAddress())).findFirst();
+    static Optional<StreamSocket> underlying(Socket driverSocket) {
+        return OPEN.stream().filter(socket -> socket == driverSocket || driverSocket.getLocalSocketAddress().equals(socket.getLocalSocketAddress())
+                && driverSocket.getRemoteSocketAddress().equals(socket.getRemoteSocketAddress())).findFirst();
     }
 
     @Override
@@ -52,9 +52,9 @@ final class StreamSocket extends Socket {
     boolean await(int millis) throws IOException {
         reading.lock();
         try {
-            if (ahead == NOTHING) {
-                apply(millis);
-                ahead = super.getInputStream().read();
+            if (readAhead == NOTHING) {
+                applyTimeout(millis);
+                readAhead = super.getInputStream().read();
             }
             return true;
         } catch (SocketTimeoutException _) {
@@ -64,7 +64,7 @@ final class StreamSocket extends Socket {
         }
     }
 
-    private void apply(int millis) throws IOException {
+    private void applyTimeout(int millis) throws IOException {
         if (appliedMs != millis) {
             super.setSoTimeout(millis);
             appliedMs = millis;
@@ -103,17 +103,17 @@ final class StreamSocket extends Socket {
             if (length == 0) {
                 return 0;
             }
-            begin();
+            acquireReadLock();
             try {
-                if (ahead == NOTHING) {
-                    apply(timeoutMs);
+                if (readAhead == NOTHING) {
+                    applyTimeout(timeoutMs);
                     return in.read(bytes, offset, length);
                 }
-                if (ahead == END) {
+                if (readAhead == END) {
                     return END;
                 }
-                bytes[offset] = (byte) ahead;
-                ahead = NOTHING;
+                bytes[offset] = (byte) readAhead;
+                readAhead = NOTHING;
                 int more = Math.min(length - 1, in.available());
                 return more == 0 ? 1 : 1 + Math.max(0, in.read(bytes, offset + 1, more));
             } finally {
@@ -122,13 +122,13 @@ final class StreamSocket extends Socket {
         }
 
         /** Acquires the read lock within the read timeout. No data is available while another thread waits. */
-        private void begin() throws IOException {
-            int patience = timeoutMs;
+        private void acquireReadLock() throws IOException {
+            int waitMs = timeoutMs;
             try {
-                if (patience == 0) {
+                if (waitMs == 0) {
                     reading.lockInterruptibly();
-                } else if (!reading.tryLock(patience, TimeUnit.MILLISECONDS)) {
-                    throw new SocketTimeoutException("read timed out after " + patience + " ms");
+                } else if (!reading.tryLock(waitMs, TimeUnit.MILLISECONDS)) {
+                    throw new SocketTimeoutException("read timed out after " + waitMs + " ms");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -140,7 +140,7 @@ final class StreamSocket extends Socket {
         public int available() throws IOException {
             reading.lock();
             try {
-                return ahead < 0 ? in.available() : in.available() + 1;
+                return readAhead < 0 ? in.available() : in.available() + 1;
             } finally {
                 reading.unlock();
             }

@@ -20,9 +20,9 @@ public final class TableTopics {
     private TableTopics() {}
 
     /** Sets Debezium's naming strategy if the user asks for escaping. */
-    public static void configure(Map<String, String> given, Map<String, String> debezium) {
-        if (Boolean.parseBoolean(given.getOrDefault(ESCAPE, "").strip())) {
-            if (given.containsKey(STRATEGY)) {
+    public static void configure(Map<String, String> settings, Map<String, String> debezium) {
+        if (Boolean.parseBoolean(settings.getOrDefault(ESCAPE, "").strip())) {
+            if (settings.containsKey(STRATEGY)) {
                 throw new ConfigException(ESCAPE + "=true has no effect with a custom " + STRATEGY + "; remove one of them");
             }
             debezium.put(STRATEGY, ESCAPING);

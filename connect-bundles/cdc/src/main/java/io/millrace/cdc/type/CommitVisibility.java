@@ -19,24 +19,24 @@ final class CommitVisibility {
     private static final String VISIBLE = """
             SELECT txid_visible_in_snapshot(newest + (? - newest)::bit(32)::int, seen) FROM txid_current_snapshot() seen, txid_snapshot_xmax(seen) newest""";
     /** The wait is limited because the standby that the commit waits for may be this connector. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private long awaited = -1;
 
     void await(Connection connection, long transaction) throws SQLException {
-        long begin = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (transaction != awaited && !isVisible(connection, transaction)) {
-            if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 LOG.warn("transaction {} is waiting for a synchronous standby, so rows whose keys it changed are sent without their TOAST values; run millrace capture snapshot to resend them",
                         transaction);
                 break;
             }
             try {
-                Thread.sleep(PAUSE);
-            } catch (InterruptedException stopped) {
+                Thread.sleep(POLL_INTERVAL);
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new SQLException("interrupted while waiting for transaction " + transaction, stopped);
+                throw new SQLException("interrupted while waiting for transaction " + transaction, e);
             }
         }
         awaited = transaction;

@@ -25,14 +25,14 @@ final class KeyText {
             case byte[] bytes -> "\\x" + HexFormat.of().formatHex(bytes);
             case String digits when ColumnConverter.HEX.equals(schema.name()) -> "\\x" + digits;
             case Date time -> Instant.ofEpochMilli(time.getTime()).toString();
-            case Number number -> counted(String.valueOf(schema.name()), number);
+            case Number number -> formatNumber(String.valueOf(schema.name()), number);
             case null, default -> String.valueOf(value);
         };
     }
 
     /** Formats dates and timestamps. A column without a time zone ignores the zone in the text. */
-    private static String counted(String form, Number number) {
-        return switch (form) {
+    private static String formatNumber(String logicalType, Number number) {
+        return switch (logicalType) {
             case "io.debezium.time.Date" -> LocalDate.ofEpochDay(number.longValue()).toString();
             case "io.debezium.time.Timestamp" -> Instant.ofEpochMilli(number.longValue()).toString();
             case "io.debezium.time.MicroTimestamp" -> Instant.EPOCH.plus(number.longValue(), ChronoUnit.MICROS).toString();

@@ -36,11 +36,11 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
 
     private static final Logger LOG = LoggerFactory.getLogger(MovedRows.class);
     /** SQLSTATEs for a schema, table or column that no longer exists. */
-    private static final Set<String> GONE = Set.of("3F000", "42P01", "42703");
+    private static final Set<String> UNDEFINED_OBJECT_STATES = Set.of("3F000", "42P01", "42703");
     /** The SQLSTATE class for a value that is invalid for its column's type. */
-    private static final String NO_SUCH_VALUE = "22";
+    private static final String DATA_EXCEPTION_CLASS = "22";
     private static final String NAME = "millrace";
-    private static final int LONGEST_PLACEHOLDER = 200;
+    private static final int MAX_PLACEHOLDER_LENGTH = 200;
 
     private final CommitVisibility visibility = new CommitVisibility();
     private RelationalDatabaseSchema tables;
@@ -90,18 +90,18 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
             id = new TableId(databaseName, id.schema(), id.table());
             table = tables.tableFor(id);
         }
-        Object[] there = table == null ? null : read(table, row, source.getInt64("txId"));
-        if (there != null) {
-            Struct whole = tables.schemaFor(id).valueFromColumnData(there);
-            missing.stream().filter(field -> field.schema().isOptional() || whole.getWithoutDefault(field.name()) != null)
-                    .forEach(field -> after.put(field, whole.getWithoutDefault(field.name())));
+        Object[] current = table == null ? null : read(table, row, source.getInt64("txId"));
+        if (current != null) {
+            Struct fullRow = tables.schemaFor(id).valueFromColumnData(current);
+            missing.stream().filter(field -> field.schema().isOptional() || fullRow.getWithoutDefault(field.name()) != null)
+                    .forEach(field -> after.put(field, fullRow.getWithoutDefault(field.name())));
         }
     }
 
     /** A real value that resembles the placeholder is read again, which is harmless. */
     private boolean isMissing(Object value) {
         return switch (value) {
-            case String text -> text.length() < LONGEST_PLACEHOLDER && (text.contains(placeholder) || text.contains(escapedPlaceholder));
+            case String text -> text.length() < MAX_PLACEHOLDER_LENGTH && (text.contains(placeholder) || text.contains(escapedPlaceholder));
             case ByteBuffer bytes -> bytes.equals(placeholderBytes);
             case byte[] bytes -> ByteBuffer.wrap(bytes).equals(placeholderBytes);
             case Exact exact -> exact.text().equals(placeholder);
@@ -122,7 +122,7 @@ public final class MovedRows implements PostProcessor, BeanRegistryAware {
             return select(table, key, transaction);
         } catch (SQLException e) {
             String state = String.valueOf(e.getSQLState());
-            if (GONE.contains(state) || state.startsWith(NO_SUCH_VALUE)) {
+            if (UNDEFINED_OBJECT_STATES.contains(state) || state.startsWith(DATA_EXCEPTION_CLASS)) {
                 // A retry would fail too, and would block all later changes forever.
                 LOG.warn("a row of {} whose key was changed is sent without its TOAST values, because the lookup failed (SQLSTATE {}); run millrace capture snapshot to resend them",
                         table.id(), state);

@@ -18,7 +18,7 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 /** Acts as the runtime for a task: stores offsets with the records, restarts it on failure and copies the table. */
 final class BinlogCapture {
 
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Map<String, String> settings;
     private final Map<Object, Map<String, ?>> offsets = new HashMap<>();
@@ -69,10 +69,10 @@ final class BinlogCapture {
     }
 
     void runUntil(BooleanSupplier done) throws InterruptedException {
-        long end = System.nanoTime() + LIMIT.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!done.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new AssertionError("timed out after " + LIMIT + "; copy: " + copy);
+                throw new AssertionError("timed out after " + TIMEOUT + "; copy: " + copy);
             }
             try {
                 List<SourceRecord> polled = task.poll();

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 class BinlogConfigTest {
 
     @Test
-    void fourLinesAreEnough() {
+    void aMinimalConfigurationIsTranslated() {
         BinlogConfig config = of("mariadb://cap:p%40ss@db_1:3307/shop?ssl-mode=VERIFY-FULL&connectTimeout=7", "orders, crm.people,log_.*");
-        assertThat(config.address().kind()).isEqualTo(Kind.MARIADB);
+        assertThat(config.url().kind()).isEqualTo(ServerKind.MARIADB);
         assertThat(config.tables()).containsExactly("shop.orders", "crm.people", "log_.*");
         assertThat(config.debezium()).containsAllEntriesOf(Map.of("database.hostname", "db_1", "database.port", "3307", "database.user", "cap", "database.password", "p@ss",
                 "table.include.list", "shop\\.orders,crm\\.people,log_.*", "database.ssl.mode", "verify-full", "driver.connectTimeout", "7", "read.only", "true"));
@@ -21,23 +21,23 @@ class BinlogConfigTest {
     }
 
     @Test
-    void whatTheUserSetsWins() {
+    void userSettingsOverrideDefaults() {
         BinlogConfig config = BinlogConfig.of(Map.of("name", "x", BinlogConfig.URL, "mysql://host", "database.server.id", "7", "heartbeat.interval.ms", "0", "signal.data.collection", "a.b"));
-        assertThat(config.address().kind()).isEqualTo(Kind.MYSQL);
+        assertThat(config.url().kind()).isEqualTo(ServerKind.MYSQL);
         assertThat(config.debezium()).containsEntry("database.server.id", "7").containsEntry("database.port", "3306").containsEntry("signal.enabled.channels", "source,millrace")
                 .doesNotContainKey("read.only");
         assertThat(config.hidesHeartbeats()).isFalse();
     }
 
     @Test
-    void addressesThatCannotBeReadAreNamedWithoutTheirPassword() {
+    void invalidUrlsAreRejectedWithoutShowingThePassword() {
         assertThatThrownBy(() -> of("mariadb://cap:sec@ret@host/shop", "")).isInstanceOf(ConfigException.class).hasMessageContaining("%40").hasMessageNotContaining("ret@host");
         assertThatThrownBy(() -> of("postgresql://host/shop", "")).isInstanceOf(ConfigException.class).hasMessageContaining("mariadb://user:password@host:port/database");
         assertThatThrownBy(() -> of("mariadb://host/shop?serverSslCert=/a", "")).isInstanceOf(ConfigException.class).hasMessageContaining("database.ssl.truststore");
     }
 
     @Test
-    void readersOfOneLogHaveIdsOfTheirOwn() {
+    void eachConnectorGetsItsOwnServerIdAndHistoryTopic() {
         assertThat(BinlogConfig.serverId("one", "a")).isNotEqualTo(BinlogConfig.serverId("two", "a")).isNotEqualTo(BinlogConfig.serverId("one", "b"))
                 .isBetween(1L << 30, (1L << 31) - 1);
         assertThat(BinlogConfig.historyTopic("a b/c")).startsWith("schema-history.a_b_c.").isNotEqualTo(BinlogConfig.historyTopic("a_b_c"));
@@ -51,7 +51,7 @@ class BinlogConfigTest {
     }
 
     @Test
-    void namesWithDashesOrSpacesAreNoRegularExpressions() {
+    void namesWithDashesOrSpacesAreNotRegularExpressions() {
         CapturedTables captured = new CapturedTables(of("mariadb://host/my-shop", "order-items, `old orders`").debezium());
         assertThat(Stream.of("order-items", "old orders", "orders").filter(table -> captured.contains(new SqlStatement.Name("my-shop", table))))
                 .containsExactly("order-items", "old orders");

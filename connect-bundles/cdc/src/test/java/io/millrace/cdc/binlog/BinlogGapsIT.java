@@ -19,14 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 class BinlogGapsIT {
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
     private static MariaDb server;
 
     private BinlogCapture capture;
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = MariaDb.start(folder);
+        server = MariaDb.start(directory);
         server.run("CREATE DATABASE shop CHARACTER SET utf8mb4", "CREATE USER reader@'%'", "GRANT SELECT, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO reader@'%'");
     }
 
@@ -62,7 +62,7 @@ class BinlogGapsIT {
     }
 
     @Test
-    void rowsThatAlterTableChangedWhileTheCaptureWasStoppedComeAgain() throws Exception {
+    void rowsChangedByAlterTableWhileTheConnectorWasStoppedAreResent() throws Exception {
         start("altered", "(id int PRIMARY KEY, note text)");
         capture.stop();
         server.run("ALTER TABLE shop.altered DROP note, ADD spare int", "ALTER TABLE shop.altered ADD note varchar(9) NOT NULL DEFAULT 'open'", "ALTER TABLE shop.altered DROP spare");
@@ -81,7 +81,7 @@ class BinlogGapsIT {
     }
 
     @Test
-    void changesThatTheLogDoesNotHaveAsRowsCauseWarnings() throws Exception {
+    void changesWithoutRowEventsCauseWarnings() throws Exception {
         server.run("CREATE TABLE shop.parent (id int PRIMARY KEY)");
         start("child", "(id int PRIMARY KEY, note text, parent int REFERENCES shop.parent (id) ON DELETE CASCADE)");
         assertThat(capture.warnings()).singleElement().asString().contains("shop.child", "CASCADE");
@@ -116,7 +116,7 @@ class BinlogGapsIT {
     /** Returns settings for a user without the RELOAD privilege. */
     private static Map<String, String> settings(String table) {
         return new HashMap<>(Map.of("name", table, "topic.prefix", table, BinlogConfig.URL, server.url("reader", "shop"), BinlogConfig.TABLES, table, "snapshot.locking.mode", "none",
-                "schema.history.internal", "io.debezium.storage.file.history.FileSchemaHistory", "schema.history.internal.file.filename", folder.resolve(table + ".history").toString()));
+                "schema.history.internal", "io.debezium.storage.file.history.FileSchemaHistory", "schema.history.internal.file.filename", directory.resolve(table + ".history").toString()));
     }
 
     private static String problems(Map<String, String> settings) {

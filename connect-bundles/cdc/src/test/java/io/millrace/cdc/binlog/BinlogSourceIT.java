@@ -20,16 +20,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class BinlogSourceIT {
 
-    private static final String RIGHTS = "GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO ";
+    private static final String GRANT_PRIVILEGES = "GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO ";
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
     private static MariaDb server;
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = MariaDb.start(folder);
-        server.run("CREATE DATABASE shop", "CREATE USER reader@'%'", RIGHTS + "reader@'%'");
+        server = MariaDb.start(directory);
+        server.run("CREATE DATABASE shop", "CREATE USER reader@'%'", GRANT_PRIVILEGES + "reader@'%'");
     }
 
     @AfterAll
@@ -41,7 +41,7 @@ class BinlogSourceIT {
 
     private static Map<String, String> settings(String user, String table) {
         return new HashMap<>(Map.of("name", table, "topic.prefix", table, BinlogConfig.URL, server.url(user, "shop"), BinlogConfig.TABLES, table,
-                "schema.history.internal", "io.debezium.storage.file.history.FileSchemaHistory", "schema.history.internal.file.filename", folder.resolve("history of " + table).toString()));
+                "schema.history.internal", "io.debezium.storage.file.history.FileSchemaHistory", "schema.history.internal.file.filename", directory.resolve("history of " + table).toString()));
     }
 
     @Test
@@ -50,7 +50,7 @@ class BinlogSourceIT {
                 "GRANT SELECT ON *.* TO cap@'%'");
         Map<String, String> settings = settings("cap", "orders");
         assertThat(problems(settings)).contains("cap@% lacks REPLICATION SLAVE", "GRANT SELECT, RELOAD");
-        server.run(RIGHTS + "cap@'%'");
+        server.run(GRANT_PRIVILEGES + "cap@'%'");
         assertThat(problems(settings)).isEmpty();
 
         BinlogCapture capture = new BinlogCapture(settings).start();
@@ -71,7 +71,7 @@ class BinlogSourceIT {
     /** The table is also altered between the two snapshots, and the connection is lost during the second. */
     @ParameterizedTest
     @ValueSource(strings = {"include.schema.changes=true,snapshot.include.collection.list=shop.halved.*", "snapshot.mode=always"})
-    void rowsThatAreDeletedWhileTheFirstReadingIsInterruptedAreToldOf(String options) throws Exception {
+    void deletesDuringAnInterruptedInitialSnapshotAreCaptured(String options) throws Exception {
         String table = "halved" + Math.abs(options.hashCode());
         BinlogCapture capture = interrupted(table, options);
         server.run("DELETE FROM shop." + table + " WHERE id = 1", "ALTER TABLE shop." + table + " ADD COLUMN more int FIRST", "UPDATE shop." + table + " SET note = 'new', more = 7 WHERE id = 2");
@@ -85,7 +85,7 @@ class BinlogSourceIT {
     }
 
     @Test
-    void theFirstReadingBeginsAnewWhenTheServerHasThrownItsLogAway() throws Exception {
+    void theInitialSnapshotStartsOverWhenTheBinlogWasPurged() throws Exception {
         BinlogCapture capture = interrupted("purged", "");
         server.run("FLUSH BINARY LOGS", "PURGE BINARY LOGS BEFORE now() + INTERVAL 1 DAY", "UPDATE shop.purged SET note = 'new'");
         capture.start().runUntil(() -> capture.copy().size() == 20 && !capture.copy().containsValue("old"));
@@ -106,7 +106,7 @@ class BinlogSourceIT {
 
     /** Debezium's signal thread would emit rows of one table as rows of the other. The last request has no writers. */
     @Test
-    void rowsThatAreAskedForWhileOthersWriteAreThoseOfTheirTables() throws Exception {
+    void incrementalSnapshotsUnderConcurrentWritesKeepTablesApart() throws Exception {
         server.run("CREATE TABLE shop.beside (id int AUTO_INCREMENT PRIMARY KEY)", "CREATE TABLE shop.evens (id int PRIMARY KEY, note text)", "CREATE TABLE shop.odds LIKE shop.evens",
                 "INSERT INTO shop.evens SELECT 2 * seq, '' FROM shop.seq_1_to_100", "INSERT INTO shop.odds SELECT 2 * seq + 1, '' FROM shop.seq_1_to_100");
         Map<String, String> settings = settings("reader", "mixed");
@@ -115,24 +115,24 @@ class BinlogSourceIT {
         BinlogCapture capture = new BinlogCapture(settings).start();
         capture.take(200);
         AtomicBoolean writes = new AtomicBoolean(true);
-        Thread others = Thread.startVirtualThread(() -> {
+        Thread writer = Thread.startVirtualThread(() -> {
             while (writes.get()) {
                 assertThatCode(() -> server.run("INSERT INTO shop.beside VALUES ()")).doesNotThrowAnyException();
             }
         });
         try {
             for (int i = 0; i < 4; i++) {
-                rowsComeAgain(capture, settings);
+                assertIncrementalSnapshots(capture, settings);
             }
         } finally {
             writes.set(false);
-            others.join();
+            writer.join();
         }
-        rowsComeAgain(capture, settings);
+        assertIncrementalSnapshots(capture, settings);
         capture.stop();
     }
 
-    private static void rowsComeAgain(BinlogCapture capture, Map<String, String> settings) throws Exception {
+    private static void assertIncrementalSnapshots(BinlogCapture capture, Map<String, String> settings) throws Exception {
         for (String table : List.of("shop.evens", "shop.odds")) {
             new BinlogSourceConnector().connectorSignal(settings, Map.of("data", Map.of("data-collections", List.of(table))));
         }

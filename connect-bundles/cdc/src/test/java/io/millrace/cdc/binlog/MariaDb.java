@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 final class MariaDb implements AutoCloseable {
 
     private static final Path SERVER = Path.of("/usr/sbin/mariadbd");
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Process process;
     private final int port;
@@ -28,36 +28,36 @@ final class MariaDb implements AutoCloseable {
         this.port = port;
     }
 
-    static MariaDb start(Path folder) throws IOException, InterruptedException, SQLException {
+    static MariaDb start(Path directory) throws IOException, InterruptedException, SQLException {
         // Stopping a PostgreSQL connector deregisters all drivers of its class loader, and tests share one loader.
         DriverManager.registerDriver(new org.mariadb.jdbc.Driver());
         assumeTrue(Files.isExecutable(SERVER), "MariaDB is not installed (Debian's package mariadb-server)");
-        Path data = folder.resolve("mariadb");
+        Path data = directory.resolve("mariadb");
         String user = "--user=" + System.getProperty("user.name");
-        run(folder, "mariadb-install-db", "--no-defaults", user, "--datadir=" + data, "--auth-root-authentication-method=normal", "--skip-test-db");
+        run(directory, "mariadb-install-db", "--no-defaults", user, "--datadir=" + data, "--auth-root-authentication-method=normal", "--skip-test-db");
         int port = FreePort.find();
         Process process = new ProcessBuilder(SERVER.toString(), "--no-defaults", user, "--datadir=" + data, "--port=" + port, "--bind-address=127.0.0.1", "--socket=" + data.resolve("s"),
-                "--log-bin=log", "--binlog-format=ROW", "--server-id=1").redirectErrorStream(true).redirectOutput(folder.resolve("mariadb.log").toFile()).start();
+                "--log-bin=log", "--binlog-format=ROW", "--server-id=1").redirectErrorStream(true).redirectOutput(directory.resolve("mariadb.log").toFile()).start();
         MariaDb server = new MariaDb(process, port);
-        long end = System.nanoTime() + LIMIT.toNanos();
-        while (!server.answers()) {
+        long end = System.nanoTime() + TIMEOUT.toNanos();
+        while (!server.isReachable()) {
             if (System.nanoTime() > end || !process.isAlive()) {
                 process.destroyForcibly();
-                throw new AssertionError("MariaDB did not start: " + Files.readString(folder.resolve("mariadb.log")));
+                throw new AssertionError("MariaDB did not start: " + Files.readString(directory.resolve("mariadb.log")));
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
         return server;
     }
 
-    private static void run(Path folder, String... command) throws IOException, InterruptedException {
-        Path output = folder.resolve("install.log");
+    private static void run(Path directory, String... command) throws IOException, InterruptedException {
+        Path output = directory.resolve("install.log");
         if (new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start().waitFor() != 0) {
             throw new AssertionError(String.join(" ", command) + " failed: " + Files.readString(output));
         }
     }
 
-    private boolean answers() {
+    private boolean isReachable() {
         try {
             run("SELECT 1");
             return true;
@@ -81,7 +81,7 @@ final class MariaDb implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         process.destroy();
-        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+        if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             process.destroyForcibly();
         }
     }

@@ -16,31 +16,31 @@ class ResendsTest {
     @Test
     void aTableStaysInTheOffsetsUntilItsRowsHaveBeenPolled() {
         Resends resends = new Resends(100);
-        resends.want(TABLE);
+        resends.add(TABLE);
         assertThat(resends.request(0)).containsExactly(TABLE);
-        resends.read(TABLE.toString());
+        resends.markRead(TABLE.toString());
         assertThat(restarted(resends).request(0)).as("its rows may still be queued").containsExactly(TABLE);
-        resends.stamp(List.of());
-        resends.stamp(List.of());
+        resends.addToOffsets(List.of());
+        resends.addToOffsets(List.of());
         assertThat(restarted(resends).request(0)).isEmpty();
     }
 
     @Test
     void aReadThatFailedOrWasOvertakenByAnotherAlterIsRepeated() {
         Resends resends = new Resends(100);
-        resends.want(TABLE);
+        resends.add(TABLE);
         resends.request(0);
         assertThat(resends.request(1)).isEmpty();
         assertThat(resends.warnings()).singleElement().asString().contains(TABLE.toString());
         assertThat(resends.request(10_001)).containsExactly(TABLE);
-        resends.want(TABLE);
-        resends.read(TABLE.toString());
+        resends.add(TABLE);
+        resends.markRead(TABLE.toString());
         assertThat(resends.request(10_002)).containsExactly(TABLE);
     }
 
     private static Resends restarted(Resends resends) {
         Resends restarted = new Resends(100);
-        restarted.restore(new HashMap<>(resends.stamp(List.of(new SourceRecord(Map.of(), Map.of("pos", 4), "t", null, null))).getFirst().sourceOffset()));
+        restarted.restore(new HashMap<>(resends.addToOffsets(List.of(new SourceRecord(Map.of(), Map.of("pos", 4), "t", null, null))).getFirst().sourceOffset()));
         return restarted;
     }
 }

@@ -29,13 +29,13 @@ class SqlStatementTest {
             DROP /*!40005 TEMPORARY */ TABLE IF EXISTS a                             | []                 | []       | []
             CREATE OR REPLACE TABLE t (id int)                                       | []                 | []       | [shop.t]
             """)
-    void whatAStatementDoesToRowsIsRecognized(String sql, String filled, String redefined, String emptied) {
+    void aStatementsEffectOnRowsIsRecognized(String sql, String filled, String redefined, String emptied) {
         SqlStatement statement = new SqlStatement(sql, "shop");
         assertThat(List.of(statement.filled(), statement.redefined(), statement.emptied())).map(Object::toString).containsExactly(filled, redefined, emptied);
     }
 
     @Test
-    void inetIsReplacedAsATypeButNotAsANameOrInAText() {
+    void inetIsReplacedAsATypeButNotAsANameOrInAString() {
         assertThat(new SqlStatement("CREATE TABLE inet6 (inet4 inet4, `a` INET6 COMMENT 'b inet6', KEY inet6 (a))", "shop").withInetAsText())
                 .isEqualTo("CREATE TABLE inet6 (inet4 TINYTEXT(4), `a` TINYTEXT(16) COMMENT 'b inet6', KEY inet6 (a))");
         assertThat(new SqlStatement("ALTER TABLE t CHANGE a inet6 inet6", "shop").withInetAsText()).isEqualTo("ALTER TABLE t CHANGE a inet6 TINYTEXT(16)");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag(Suite.SEEDED)
 class StreamSocketTest {
 
-    private static final int FOR_EVER = 600_000;
+    private static final int LONG_TIMEOUT_MS = 600_000;
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private Socket server;
@@ -48,17 +48,17 @@ class StreamSocketTest {
     }
 
     @Test
-    void whoeverWaitsIsToldWhenSomethingComesAndNothingOfItIsLost() throws Exception {
+    void awaitReturnsWhenDataArrivesAndLosesNoBytes() throws Exception {
         assertThat(socket.await(1)).isFalse();
-        Future<Boolean> arrived = threads.submit(() -> socket.await(FOR_EVER));
+        Future<Boolean> arrived = threads.submit(() -> socket.await(LONG_TIMEOUT_MS));
         server.getOutputStream().write(new byte[] {1, 2, 3});
         assertThat(arrived.get()).isTrue();
         assertThat(socket.getInputStream().readNBytes(3)).containsExactly(1, 2, 3);
     }
 
     @Test
-    void anotherThreadThatReadsMeanwhileIsNotHeldUpForLongerThanItWants() throws Exception {
-        Future<Boolean> arrived = threads.submit(() -> socket.await(FOR_EVER));
+    void aConcurrentReadKeepsItsOwnTimeout() throws Exception {
+        Future<Boolean> arrived = threads.submit(() -> socket.await(LONG_TIMEOUT_MS));
         socket.setSoTimeout(1);
         assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
         server.getOutputStream().write(1);
@@ -66,15 +66,15 @@ class StreamSocketTest {
     }
 
     @Test
-    void theEndOfTheConnectionIsAnArrivalToo() throws Exception {
+    void awaitReturnsAtTheEndOfTheStream() throws Exception {
         server.close();
-        assertThat(socket.await(FOR_EVER)).isTrue();
-        assertThat(socket.await(FOR_EVER)).isTrue();
+        assertThat(socket.await(LONG_TIMEOUT_MS)).isTrue();
+        assertThat(socket.await(LONG_TIMEOUT_MS)).isTrue();
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
 
     @Test
-    void bytesStayInOrderWhoeverWaitsAndReads() throws Exception {
+    void bytesStayInOrderWhenAwaitAndReadAlternate() throws Exception {
         long seed = Seed.get();
         byte[] sent = new byte[200_000];
         new Random(seed).nextBytes(sent);
@@ -96,7 +96,7 @@ class StreamSocketTest {
         for (int length = 0; length >= 0;) {
             read.write(buffer, 0, length);
             if (random.nextBoolean()) {
-                assertThat(socket.await(FOR_EVER)).isTrue();
+                assertThat(socket.await(LONG_TIMEOUT_MS)).isTrue();
                 assertThat(in.available()).isGreaterThanOrEqualTo(0);
             }
             length = in.read(buffer, 0, 1 + random.nextInt(buffer.length));
@@ -105,10 +105,10 @@ class StreamSocketTest {
     }
 
     @Test
-    void theSocketBelowAnotherIsFoundByItsAddresses() throws Exception {
-        assertThat(StreamSocket.below(socket)).contains(socket);
-        assertThat(StreamSocket.below(server)).isEmpty();
+    void theUnderlyingSocketIsFoundByItsAddresses() throws Exception {
+        assertThat(StreamSocket.underlying(socket)).contains(socket);
+        assertThat(StreamSocket.underlying(server)).isEmpty();
         socket.close();
-        assertThat(StreamSocket.below(socket)).isEmpty();
+        assertThat(StreamSocket.underlying(socket)).isEmpty();
     }
 }

@@ -35,11 +35,11 @@ final class ExactReader extends BinlogFieldReader {
             return value;
         }
         // Never a Timestamp: as the bound of a chunk, the driver would convert it to the session's zone.
-        return !mayHaveMoved(time) ? time.toLocalDateTime()
+        return !mayBeShifted(time) ? time.toLocalDateTime()
                 : LocalDateTime.ofInstant(row.getTimestamp(index, GregorianCalendar.from(Instant.EPOCH.atZone(ZoneOffset.UTC))).toInstant(), ZoneOffset.UTC);
     }
 
-    private static boolean mayHaveMoved(Timestamp time) {
+    private static boolean mayBeShifted(Timestamp time) {
         Instant instant = time.toInstant();
         ZoneOffsetTransition last = ZoneId.systemDefault().getRules().previousTransition(instant.plusNanos(1));
         // If the driver prints a year above 9999, Debezium falls back to reading the value as an instant.

@@ -99,7 +99,7 @@ public final class LogFilter implements EventListener {
     }
 
     /** Replaces the client's listeners. Call when the client connects, after Debezium has registered its own. */
-    public void takeOver(BinaryLogClient client) {
+    public void replaceListeners(BinaryLogClient client) {
         for (EventListener listener : List.copyOf(client.getEventListeners())) {
             client.unregisterEventListener(listener);
             if (listener != this) {
@@ -119,7 +119,7 @@ public final class LogFilter implements EventListener {
             if (errors.getProducerThrowable() == null) {
                 requestResends();
                 // After Debezium's listeners: a chunk is complete only when the next event shows no concurrent change.
-                signals.heed(processor);
+                signals.process(processor);
             }
         } catch (RuntimeException | Error e) {
             // The client would log an exception and continue; an Error would silently end its thread.
@@ -174,7 +174,7 @@ public final class LogFilter implements EventListener {
             return;
         }
         if (topicsUnchecked) {
-            statements.requireOwnTopics();
+            statements.requireDistinctTopics();
             topicsUnchecked = false;
         }
         tables.put(map.getTableId(), id);
@@ -183,9 +183,9 @@ public final class LogFilter implements EventListener {
         }
     }
 
-    private void rows(long number, Event event, Consumer<Event> next) {
-        TableId table = tables.get(number);
-        for (Event rows : versioned.contains(number) ? VersionedRows.current(event) : List.of(event)) {
+    private void rows(long tableId, Event event, Consumer<Event> next) {
+        TableId table = tables.get(tableId);
+        for (Event rows : versioned.contains(tableId) ? VersionedRows.current(event) : List.of(event)) {
             if (table != null) {
                 xa.rows(table, rows);
             }
@@ -247,14 +247,14 @@ public final class LogFilter implements EventListener {
     }
 
     private void requestResends() {
-        if (link.resends().isEmpty() || signals.isWaiting() || source.getOffsetContext().getIncrementalSnapshotContext().snapshotRunning()) {
+        if (link.resends().isEmpty() || signals.hasPending() || source.getOffsetContext().getIncrementalSnapshotContext().snapshotRunning()) {
             return;
         }
         for (SqlStatement.Name table : link.resends().request(System.nanoTime() / 1_000_000)) {
             if (statements.definition(table) == null) {
-                link.resends().forget(table);
+                link.resends().remove(table);
             } else if (dispatcher.getIncrementalSnapshotChangeEventSource() == null) {
-                link.resends().forget(table);
+                link.resends().remove(table);
                 link.warnings().add("ALTER TABLE has changed the rows of " + table + ", so downstream copies are outdated; an incremental snapshot needs gtid_mode=ON or signal.data.collection");
             } else {
                 // Write every character as a regex escape, which needs no further quoting in JSON.

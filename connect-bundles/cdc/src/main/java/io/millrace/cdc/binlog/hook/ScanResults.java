@@ -30,9 +30,9 @@ public final class ScanResults implements NotificationChannel {
         } else if ("TABLE_SCAN_COMPLETED".equals(notification.getType())) {
             String table = notification.getAdditionalData().get("scanned_collection");
             switch (String.valueOf(notification.getAdditionalData().get("status"))) {
-                case "SUCCEEDED", "EMPTY" -> link.resends().read(table);
+                case "SUCCEEDED", "EMPTY" -> link.resends().markRead(table);
                 case "NO_PRIMARY_KEY" -> {
-                    link.resends().read(table);
+                    link.resends().markRead(table);
                     link.warnings().add("cannot take an incremental snapshot of " + table + ", because it has no primary key; downstream copies may be outdated");
                 }
                 default -> { }

@@ -41,23 +41,23 @@ final class TableStatements {
         warn(statement);
         Map<Name, Table> before = new HashMap<>();
         // Register the tables first, so that no offset after the statement is stored without them.
-        if (link.takesRows()) {
-            captured(statement.tables()).filter(link.resends()::contains).forEach(link.resends()::want);
-            captured(statement.filled()).forEach(link.resends()::want);
-            captured(statement.redefined()).filter(link.resends()::want).forEach(table -> before.put(table, definition(table)));
+        if (link.takesSnapshot()) {
+            captured(statement.tables()).filter(link.resends()::contains).forEach(link.resends()::add);
+            captured(statement.filled()).forEach(link.resends()::add);
+            captured(statement.redefined()).filter(link.resends()::add).forEach(table -> before.put(table, definition(table)));
         }
         apply.run();
         before.forEach((table, old) -> {
             if (old != null && definition(table) != null && keepsValues(old, definition(table))) {
-                link.resends().forget(table);
+                link.resends().remove(table);
             }
         });
         captured(statement.tables()).filter(link.resends()::contains).forEach(table -> LOG.info("taking an incremental snapshot of {}, because its definition has changed", table));
     }
 
     /** Call before Debezium sees rows of a table that may be new. */
-    void requireOwnTopics() {
-        CaptureLink.requireOwnTopics(link.settings(), schema.tableIds().stream().filter(captured::isIncluded).map(id -> new Name(id.catalog(), id.table())).toList());
+    void requireDistinctTopics() {
+        CaptureLink.requireDistinctTopics(link.settings(), schema.tableIds().stream().filter(captured::isIncluded).map(id -> new Name(id.catalog(), id.table())).toList());
     }
 
     private void warn(SqlStatement statement) {
@@ -71,7 +71,7 @@ final class TableStatements {
             captured(statement.mentioned()).filter(table -> definition(table) != null).forEach(table -> warnings.add("changes that may affect " + table
                     + " were logged as a statement and are lost; find the session that sets binlog_format to STATEMENT or MIXED, and take a new snapshot with millrace capture snapshot"));
         } else if (statement.cascades()) {
-            captured(statement.tables()).forEach(table -> warnings.add(CaptureLink.cascade(table.toString())));
+            captured(statement.tables()).forEach(table -> warnings.add(CaptureLink.cascadeWarning(table.toString())));
         }
     }
 
@@ -91,11 +91,11 @@ final class TableStatements {
         });
     }
 
-    private static boolean widens(Column old, Column now) {
+    private static boolean widens(Column old, Column current) {
         if (INTEGERS.contains(old.typeName())) {
-            return INTEGERS.indexOf(now.typeName()) >= INTEGERS.indexOf(old.typeName());
+            return INTEGERS.indexOf(current.typeName()) >= INTEGERS.indexOf(old.typeName());
         }
-        return old.typeName().equals(now.typeName()) && old.scale().equals(now.scale()) && Objects.equals(old.charsetName(), now.charsetName())
-                && Objects.equals(old.enumValues(), now.enumValues()) && (old.length() == now.length() || old.length() < now.length() && old.typeName().startsWith("VAR"));
+        return old.typeName().equals(current.typeName()) && old.scale().equals(current.scale()) && Objects.equals(old.charsetName(), current.charsetName())
+                && Objects.equals(old.enumValues(), current.enumValues()) && (old.length() == current.length() || old.length() < current.length() && old.typeName().startsWith("VAR"));
     }
 }

@@ -36,7 +36,7 @@ public final class Applier implements AutoCloseable {
     private static final long MAINTAIN_NANOS = Duration.ofMillis(200).toNanos();
     /** The interval at which progress is saved when there are no changes. */
     private static final long IDLE_SAVE_NANOS = Duration.ofSeconds(10).toNanos();
-    private static final Duration STALLED = Duration.ofSeconds(60);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     /** @param settled whether no job is running or needed */
     record View(List<TableStatus> tables, boolean settled, String attachError) {}
@@ -348,7 +348,7 @@ public final class Applier implements AutoCloseable {
 
     /** Returns the problems that affect the copy as a whole. */
     public List<String> problems() {
-        boolean stalled = lag().compareTo(STALLED) > 0 && System.nanoTime() - lastFrameNanos > STALLED.toNanos();
+        boolean stalled = lag().compareTo(STALL_TIMEOUT) > 0 && System.nanoTime() - lastFrameNanos > STALL_TIMEOUT.toNanos();
         return phase != Phase.COPYING ? List.of() : Stream.of(watch.error(), view.attachError(), stalled ? "no progress for " + lag().toSeconds()
                 + " s although the source has changed; check both servers for locks and long transactions" : null).filter(Objects::nonNull).toList();
     }

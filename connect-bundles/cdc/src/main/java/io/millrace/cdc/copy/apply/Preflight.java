@@ -58,7 +58,7 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
         problems.addAll(settings.rules().unmatched(all.stream().map(SourceTable::name).toList()));
         source.omissions().forEach(omission -> warnings.add("not copied: " + omission));
         try {
-            target.rehearseOwnTables();
+            target.dryRunStateTables();
         } catch (SQLException e) {
             problems.add("target: the copy cannot create the tables for its state: " + Sql.reason(e));
             return;
@@ -74,7 +74,7 @@ public record Preflight(List<String> problems, List<String> warnings, List<Map<S
                 if (target.exists(table.name()) && !settings.replace()) {
                     problems.add(prefix + "the target already has a table " + table.name() + "; drop it, rename or exclude the table, or set replace=true");
                 }
-                Stream.concat(table.warnings().stream(), target.rehearse(table).stream()).forEach(warning -> warnings.add(prefix + warning));
+                Stream.concat(table.warnings().stream(), target.dryRun(table).stream()).forEach(warning -> warnings.add(prefix + warning));
             } catch (SQLException e) {
                 if (Sql.isTransient(e)) {
                     throw e;

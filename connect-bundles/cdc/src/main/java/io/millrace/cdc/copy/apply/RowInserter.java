@@ -38,7 +38,7 @@ final class RowInserter {
         try {
             target.sql().atomically(() -> target.insert(table, lines));
         } catch (SQLException e) {
-            if (!Sql.isAboutRow(e) || rejections.count() >= limit) {
+            if (!Sql.isRowError(e) || rejections.count() >= limit) {
                 throw e;
             }
             if (lines.size() == 1) {

@@ -32,18 +32,18 @@ public final class StateStore {
         this.target = target;
         this.sql = target.sql();
         this.copyId = copyId;
-        this.copies = target.engine().quote(target.ownTable("copies"));
-        this.tables = target.engine().quote(target.ownTable("tables"));
+        this.copies = target.engine().quote(target.stateTable("copies"));
+        this.tables = target.engine().quote(target.stateTable("tables"));
     }
 
     private void createTables() throws SQLException {
-        target.createOwnTable(target.ownTable("copies"), "id varchar(64) PRIMARY KEY, owner varchar(36) NOT NULL, state LONGTEXT NOT NULL");
-        target.createOwnTable(target.ownTable("tables"),
+        target.createStateTable(target.stateTable("copies"), "id varchar(64) PRIMARY KEY, owner varchar(36) NOT NULL, state LONGTEXT NOT NULL");
+        target.createStateTable(target.stateTable("tables"),
                 "copy_id varchar(64), table_id varchar(64), plan LONGTEXT NOT NULL, progress LONGTEXT NOT NULL, PRIMARY KEY (copy_id, table_id)");
     }
 
     public boolean exists() throws SQLException {
-        return target.exists(target.ownTable("copies")) && sql.text("SELECT 1 FROM " + copies + " WHERE id = ?", copyId) != null;
+        return target.exists(target.stateTable("copies")) && sql.text("SELECT 1 FROM " + copies + " WHERE id = ?", copyId) != null;
     }
 
     /** Fences every earlier owner: its transactions can no longer commit. */

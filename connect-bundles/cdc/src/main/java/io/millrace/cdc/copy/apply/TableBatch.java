@@ -115,30 +115,30 @@ final class TableBatch {
 
     /** @return the net change of the table's row count */
     long flush() throws SQLException {
-        List<List<String>> gone = new ArrayList<>(deletes);
+        List<List<String>> toDelete = new ArrayList<>(deletes);
         List<byte[]> lines = new ArrayList<>(inserts.size());
         inserts.values().forEach(row -> lines.add(CopyText.encode(row)));
         keylessCounts.forEach((row, count) -> {
-            gone.addAll(Collections.nCopies(Math.max(0, -count), row));
+            toDelete.addAll(Collections.nCopies(Math.max(0, -count), row));
             lines.addAll(Collections.nCopies(Math.max(0, count), CopyText.encode(row.toArray(String[]::new))));
         });
-        AtomicLong grown = new AtomicLong();
+        AtomicLong rowDelta = new AtomicLong();
         try {
             target.sql().atomically(() -> {
-                grown.set(lines.size() - (gone.isEmpty() ? 0L : target.delete(table, gone)));
+                rowDelta.set(lines.size() - (toDelete.isEmpty() ? 0L : target.delete(table, toDelete)));
                 if (!lines.isEmpty()) {
                     target.insert(table, lines);
                 }
             });
         } catch (SQLException e) {
-            if (!Sql.isAboutRow(e)) {
+            if (!Sql.isRowError(e)) {
                 throw e;
             }
             // The source's row replaces one that another client wrote to the target.
-            gone.addAll(inserts.keySet());
-            target.sql().atomically(() -> grown.set(gone.isEmpty() ? 0 : -target.delete(table, gone)));
-            grown.addAndGet(lines.size() - (long) new RowInserter(target, table, mapper, rejections).insert(lines));
+            toDelete.addAll(inserts.keySet());
+            target.sql().atomically(() -> rowDelta.set(toDelete.isEmpty() ? 0 : -target.delete(table, toDelete)));
+            rowDelta.addAndGet(lines.size() - (long) new RowInserter(target, table, mapper, rejections).insert(lines));
         }
-        return grown.get();
+        return rowDelta.get();
     }
 }

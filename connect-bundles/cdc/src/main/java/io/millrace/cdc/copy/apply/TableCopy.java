@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 final class TableCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableCopy.class);
-    private static final long FIRST_RETRY_MS = 2_000;
-    private static final long LAST_RETRY_MS = 300_000;
+    private static final long MIN_RETRY_MS = 2_000;
+    private static final long MAX_RETRY_MS = 300_000;
 
     final String id;
     final AtomicLong copiedRows = new AtomicLong();
@@ -152,7 +152,7 @@ final class TableCopy {
         }
         error = reason;
         requestSnapshot();
-        retryMs = Math.clamp(2 * retryMs, FIRST_RETRY_MS, LAST_RETRY_MS);
+        retryMs = Math.clamp(2 * retryMs, MIN_RETRY_MS, MAX_RETRY_MS);
         retryAtNanos = System.nanoTime() + Duration.ofMillis(retryMs).toNanos();
     }
 

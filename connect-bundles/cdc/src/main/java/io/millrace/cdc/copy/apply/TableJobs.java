@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class TableJobs {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableJobs.class);
-    private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(60);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
     private static final int CHUNK_BYTES = 8 << 20;
 
     private final CopySettings settings;
@@ -57,7 +57,7 @@ final class TableJobs {
         try (Source source = settings.source().openSource(settings.id(), connections); Target target = settings.target().openTarget(connections)) {
             source.publish(table.id, true);
             Cursor resume = committed.get();
-            Snapshot snapshot = source.snapshot(seen.name(), SNAPSHOT_WAIT);
+            Snapshot snapshot = source.snapshot(seen.name(), SNAPSHOT_TIMEOUT);
             // MariaDB sends a transaction to replicas a moment before snapshots see it.
             Optional<SourceTable> locked = snapshot.position() > resume.lastChange() ? snapshot.lock(seen) : Optional.empty();
             if (locked.isEmpty()) {

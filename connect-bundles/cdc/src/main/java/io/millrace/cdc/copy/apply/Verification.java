@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  */
 public final class Verification {
 
-    private static final Duration SNAPSHOT_WAIT = Duration.ofSeconds(60);
-    private static final int ROUNDS = 10;
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
+    private static final int MAX_ROUNDS = 10;
     private static final long PAUSE_MS = 1_000;
 
     /** Exactly one of {@code result} and {@code error} is set. */
@@ -85,7 +85,7 @@ public final class Verification {
     private void compareAll() throws SQLException, InterruptedException {
         for (int round = 1; ; round++) {
             applier.await(applier::isSettled);
-            if (round() || round == ROUNDS) {
+            if (round() || round == MAX_ROUNDS) {
                 return;
             }
             Thread.sleep(PAUSE_MS);
@@ -127,7 +127,7 @@ public final class Verification {
 
     static Snapshot snapshotAt(Barrier barrier, Source source) throws SQLException, InterruptedException {
         Barrier.await(barrier.held);
-        Snapshot snapshot = source.snapshot(null, SNAPSHOT_WAIT);
+        Snapshot snapshot = source.snapshot(null, SNAPSHOT_TIMEOUT);
         barrier.position.complete(snapshot.position());
         return snapshot;
     }

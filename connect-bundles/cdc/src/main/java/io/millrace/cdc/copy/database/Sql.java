@@ -89,8 +89,8 @@ public final class Sql implements AutoCloseable {
             try {
                 connection.rollback(savepoint);
                 connection.releaseSavepoint(savepoint);
-            } catch (SQLException lost) {
-                throw new SQLException(e.getMessage(), "08000", lost);
+            } catch (SQLException rollbackFailure) {
+                throw new SQLException(e.getMessage(), "08000", rollbackFailure);
             }
             throw e;
         }
@@ -103,7 +103,7 @@ public final class Sql implements AutoCloseable {
     }
 
     /** Whether the server rejected a row, as opposed to the statement. */
-    public static boolean isAboutRow(SQLException e) {
+    public static boolean isRowError(SQLException e) {
         return e.getSQLState() != null && e.getSQLState().matches("(22|23|45|54|P0|01).*");
     }
 

@@ -20,13 +20,13 @@ public interface Target extends AutoCloseable {
     String identity() throws SQLException;
 
     /** Returns the name of one of the copy's state tables. */
-    TableName ownTable(String name);
+    TableName stateTable(String name);
 
     /** Creates one of the copy's own tables unless it exists. In the columns, {@code LONGTEXT} stands for text of any length. */
-    void createOwnTable(TableName name, String columns) throws SQLException;
+    void createStateTable(TableName name, String columns) throws SQLException;
 
     /** Fails if the user may not create the copy's own tables. */
-    void rehearseOwnTables() throws SQLException;
+    void dryRunStateTables() throws SQLException;
 
     boolean exists(TableName table) throws SQLException;
 
@@ -36,7 +36,7 @@ public interface Target extends AutoCloseable {
      * @return warnings
      * @throws SQLException if the table cannot be created
      */
-    List<String> rehearse(TargetTable table) throws SQLException;
+    List<String> dryRun(TargetTable table) throws SQLException;
 
     /** Creates the table's dependencies, and detaches it from parents and partitions. Commit before using the table. */
     void prepare(TargetTable table) throws SQLException;

@@ -38,14 +38,14 @@ public final class FrameBuilder {
 
     public void add(Change.Operation operation, String table, String layout, String[] before, String[] after, BitSet omitted) {
         boolean sameTable = table.equals(lastTable) && layout.equals(lastLayout);
-        room(1).put((byte) (operation.ordinal() | (sameTable ? 0 : Frame.NEW_TABLE)));
+        ensureCapacity(1).put((byte) (operation.ordinal() | (sameTable ? 0 : Frame.NEW_TABLE)));
         if (!sameTable) {
             put(table);
             put(layout);
             lastTable = table;
             lastLayout = layout;
         }
-        room(12).putLong(position).putInt(indexes.computeIfAbsent(table, _ -> new int[1])[0]++);
+        ensureCapacity(12).putLong(position).putInt(indexes.computeIfAbsent(table, _ -> new int[1])[0]++);
         put(before, null);
         put(after, omitted);
     }
@@ -80,22 +80,22 @@ public final class FrameBuilder {
     }
 
     private void put(String[] row, BitSet omitted) {
-        room(4).putInt(row == null ? Frame.NULL : row.length);
+        ensureCapacity(4).putInt(row == null ? Frame.NULL : row.length);
         for (int i = 0; row != null && i < row.length; i++) {
             if (row[i] != null) {
                 put(row[i]);
             } else {
-                room(4).putInt(omitted != null && omitted.get(i) ? Frame.OMITTED : Frame.NULL);
+                ensureCapacity(4).putInt(omitted != null && omitted.get(i) ? Frame.OMITTED : Frame.NULL);
             }
         }
     }
 
     private void put(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        room(4 + bytes.length).putInt(bytes.length).put(bytes);
+        ensureCapacity(4 + bytes.length).putInt(bytes.length).put(bytes);
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             buffer = ByteBuffer.allocate(Math.addExact(buffer.position(), Math.max(bytes + 1024, Math.min(buffer.position(), 16 << 20)))).put(buffer.flip());
         }

@@ -28,11 +28,11 @@ final class BinlogStream implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 4 << 20;
     private static final int HEARTBEAT_MS = 5_000;
-    private static final int SILENCE_MS = 60_000;
+    private static final int READ_TIMEOUT_MS = 60_000;
 
     private final BinaryLogClient client;
     private final BlockingQueue<byte[]> events = new LinkedBlockingQueue<>();
-    private final Semaphore room = new Semaphore(BUFFER_BYTES);
+    private final Semaphore freeBytes = new Semaphore(BUFFER_BYTES);
     private final Thread thread;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private volatile java.net.Socket socket;
@@ -55,7 +55,7 @@ final class BinlogStream implements AutoCloseable {
         });
         client.setSocketFactory(() -> {
             java.net.Socket created = new java.net.Socket();
-            created.setSoTimeout(SILENCE_MS);
+            created.setSoTimeout(READ_TIMEOUT_MS);
             socket = created;
             return created;
         });
@@ -89,7 +89,7 @@ final class BinlogStream implements AutoCloseable {
     byte[] next(Duration wait) throws SQLException, InterruptedException {
         byte[] event = events.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
         if (event != null) {
-            room.release(Math.min(event.length, BUFFER_BYTES));
+            freeBytes.release(Math.min(event.length, BUFFER_BYTES));
         } else if (failure.get() != null) {
             throw new SQLException(Sql.reason(failure.get()), "08006", failure.get());
         }
@@ -119,7 +119,7 @@ final class BinlogStream implements AutoCloseable {
             byte[] event = Arrays.copyOf(header, ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt(9));
             in.fill(event, HEADER_BYTES, event.length - HEADER_BYTES);
             try {
-                room.acquire(Math.min(event.length, BUFFER_BYTES));
+                freeBytes.acquire(Math.min(event.length, BUFFER_BYTES));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 failure.compareAndSet(null, e);

@@ -152,8 +152,8 @@ final class MysqlSource implements Source {
         sql.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
         if (engine == Engine.MARIADB) {
             sql.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-            List<String> place = sql.list("SHOW STATUS LIKE 'binlog_snapshot_%'", row -> row.getString(2));
-            return new MysqlSnapshot(position(place.get(0), Long.parseLong(place.get(1))));
+            List<String> status = sql.list("SHOW STATUS LIKE 'binlog_snapshot_%'", row -> row.getString(2));
+            return new MysqlSnapshot(position(status.get(0), Long.parseLong(status.get(1))));
         }
         // MySQL does not report a snapshot's position, so writes must be blocked while the position is read.
         List<TableName> locked = tables().stream().map(SourceTable::name).filter(name -> only == null || name.equals(only)).toList();

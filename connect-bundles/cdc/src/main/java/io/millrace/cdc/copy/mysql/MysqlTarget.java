@@ -64,17 +64,17 @@ final class MysqlTarget implements Target {
     }
 
     @Override
-    public TableName ownTable(String name) {
+    public TableName stateTable(String name) {
         return new TableName("", "millrace_copy_" + name);
     }
 
     @Override
-    public void createOwnTable(TableName name, String columns) throws SQLException {
+    public void createStateTable(TableName name, String columns) throws SQLException {
         sql.execute("CREATE TABLE IF NOT EXISTS " + engine.quote(name) + " (" + columns + ")" + tableOptions);
     }
 
     @Override
-    public void rehearseOwnTables() throws SQLException {
+    public void dryRunStateTables() throws SQLException {
         rehearse("(id int PRIMARY KEY)");
     }
 
@@ -89,7 +89,7 @@ final class MysqlTarget implements Target {
     }
 
     @Override
-    public List<String> rehearse(TargetTable table) throws SQLException {
+    public List<String> dryRun(TargetTable table) throws SQLException {
         rehearse(columns(table));
         return List.of();
     }

@@ -42,7 +42,7 @@ public record Planner(Engine source, Engine target, Rules rules) {
     /** A table with a masked column may have been renamed to this one. */
     private void requireNoOrphanedRule(SourceTable table, List<Rules.ColumnRule> orphans) throws UnsupportedTableException {
         for (Rules.ColumnRule rule : orphans) {
-            if (table.columns().stream().anyMatch(column -> column.name().equals(rule.column())) && rules.leavesAlone(table.name(), rule.column())) {
+            if (table.columns().stream().anyMatch(column -> column.name().equals(rule.column())) && rules.isUnmasked(table.name(), rule.column())) {
                 throw new UnsupportedTableException("the table of the rule for " + rule + " no longer exists, and this table has a column " + rule.column()
                         + "; correct exclude.columns or mask.columns");
             }

@@ -23,7 +23,7 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
 
     public record ColumnRule(String table, String column, Mask mask) {
 
-        boolean isAbout(TableName name, List<TableName> ancestors) {
+        boolean appliesTo(TableName name, List<TableName> ancestors) {
             return names(table, name) || ancestors.stream().anyMatch(ancestor -> names(table, ancestor));
         }
 
@@ -46,7 +46,7 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
     public List<Mask> masks(TableName name, List<TableName> ancestors, List<String> columnNames) throws UnsupportedTableException {
         List<Mask> masks = new ArrayList<>(Collections.nCopies(columnNames.size(), Mask.NONE));
         for (ColumnRule rule : columns) {
-            if (rule.isAbout(name, ancestors)) {
+            if (rule.appliesTo(name, ancestors)) {
                 int position = columnNames.indexOf(rule.column());
                 if (position < 0) {
                     throw new UnsupportedTableException("it has no stored column " + rule.column() + " to exclude or mask; correct exclude.columns or mask.columns");
@@ -62,7 +62,7 @@ public record Rules(List<String> tables, List<String> excludedTables, Map<String
     }
 
     /** Whether the column reaches the target unchanged. */
-    boolean leavesAlone(TableName name, String column) {
+    boolean isUnmasked(TableName name, String column) {
         return columns.stream().noneMatch(rule -> names(rule.table(), name) && rule.column().equals(column));
     }
 

@@ -200,7 +200,7 @@ final class TableDesign {
         String description = "foreign key " + key.name();
         boolean otherDatabase = planner.source() != Engine.POSTGRESQL && !key.referenced().schema().isEmpty();
         if (otherDatabase || !rules.selects(key.referenced(), List.of()) || key.columns().stream().anyMatch(altered::contains)
-                || !key.referencedColumns().stream().allMatch(column -> rules.leavesAlone(key.referenced(), column))) {
+                || !key.referencedColumns().stream().allMatch(column -> rules.isUnmasked(key.referenced(), column))) {
             warnings.add(description + " is not copied: it refers to something that is excluded or masked");
             return;
         }

@@ -59,21 +59,21 @@ final class PostgresTarget implements Target {
     }
 
     @Override
-    public TableName ownTable(String name) {
+    public TableName stateTable(String name) {
         return new TableName("millrace_copy", name);
     }
 
     @Override
-    public void createOwnTable(TableName name, String columns) throws SQLException {
+    public void createStateTable(TableName name, String columns) throws SQLException {
         sql.text(SERIALIZE);
         create(List.of(Dependency.schema(name.schema())));
         sql.execute("CREATE TABLE IF NOT EXISTS " + ENGINE.quote(name) + " (" + columns.replace("LONGTEXT", "text") + ")");
     }
 
     @Override
-    public void rehearseOwnTables() throws SQLException {
+    public void dryRunStateTables() throws SQLException {
         try {
-            createOwnTable(ownTable("rehearsal"), "id int");
+            createStateTable(stateTable("rehearsal"), "id int");
         } finally {
             sql.connection().rollback();
         }
@@ -85,7 +85,7 @@ final class PostgresTarget implements Target {
     }
 
     @Override
-    public List<String> rehearse(TargetTable table) throws SQLException {
+    public List<String> dryRun(TargetTable table) throws SQLException {
         try {
             create(table.dependencies());
             if (exists(table.name())) {

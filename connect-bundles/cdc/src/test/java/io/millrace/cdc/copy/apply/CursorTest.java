@@ -20,13 +20,13 @@ class CursorTest {
     }
 
     @Test
-    void aGapOrAnotherEpochVoidsThem() {
+    void aGapOrANewEpochInvalidatesTheSnapshots() {
         assertThat(cursor.before(frame(77, 7)).generation()).isEqualTo(4);
         assertThat(cursor.before(frame(78, 6)).generation()).isEqualTo(4);
     }
 
     @Test
-    void aTransactionThatSpansFramesIsWholeOnlyAfterItsLastOne() {
+    void aTransactionThatSpansFramesIsCompleteOnlyAfterItsLastFrame() {
         FrameBuilder builder = new FrameBuilder(100);
         builder.begin(120);
         builder.add(Change.Operation.INSERT, "t", "", null, new String[] {"é".repeat(600_000), null}, null);

@@ -12,14 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A child of the Debezium plugin's class loader that defines our hook classes, so that Debezium can load them. */
-final class SignalsLoader extends ClassLoader {
+final class HookClassLoader extends ClassLoader {
 
     private static final String SERVICES = "META-INF/services/";
     private static final Set<String> ADDED = Stream.of(StreamSignals.class.getName(),
             StreamSignals.class.getPackageName() + ".EscapedTopicNames").collect(Collectors.toSet());
-    static final String HOOKS = SignalsLoader.class.getPackageName() + ".hook.";
+    static final String HOOKS = HookClassLoader.class.getPackageName() + ".hook.";
 
-    SignalsLoader(ClassLoader plugin) {
+    HookClassLoader(ClassLoader plugin) {
         super(plugin);
     }
 
@@ -30,11 +30,11 @@ final class SignalsLoader extends ClassLoader {
         if (!name.startsWith(HOOKS) && !ADDED.contains(name.replaceFirst("\\$.*", ""))) {
             if (name.startsWith("io.millrace.cdc.")) {
                 // Shared with the task.
-                return SignalsLoader.class.getClassLoader().loadClass(name);
+                return HookClassLoader.class.getClassLoader().loadClass(name);
             }
             throw new ClassNotFoundException(name);
         }
-        try (InputStream file = SignalsLoader.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
+        try (InputStream file = HookClassLoader.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
             if (file == null) {
                 throw new ClassNotFoundException(name);
             }
@@ -47,7 +47,7 @@ final class SignalsLoader extends ClassLoader {
 
     @Override
     protected Enumeration<URL> findResources(String name) {
-        URL added = name.startsWith(SERVICES) ? SignalsLoader.class.getResource("services/" + name.substring(SERVICES.length())) : null;
+        URL added = name.startsWith(SERVICES) ? HookClassLoader.class.getResource("services/" + name.substring(SERVICES.length())) : null;
         return added == null ? Collections.emptyEnumeration() : Collections.enumeration(List.of(added));
     }
 }

@@ -9,21 +9,21 @@ import org.apache.kafka.connect.source.SourceTask;
  * thread may be blocked on the full event queue: with MySQL forever, and with its transaction open. The runtime no
  * longer polls at that point, so this class drains the queue. The drained events are read again from the stored offset.
  */
-public final class Stopping {
+public final class TaskStopper {
 
-    private Stopping() {}
+    private TaskStopper() {}
 
     /** Releases all of the task's server resources. Records that are polled concurrently have gaps; discard them. */
     public static void stop(SourceTask debezium) {
-        Thread emptying = Thread.ofVirtual().name("debezium-queue-drain").start(() -> empty(debezium));
+        Thread drainer = Thread.ofVirtual().name("debezium-queue-drain").start(() -> drain(debezium));
         try {
             debezium.stop();
         } finally {
-            emptying.interrupt();
+            drainer.interrupt();
         }
     }
 
-    private static void empty(SourceTask debezium) {
+    private static void drain(SourceTask debezium) {
         try {
             // The public poll() would block until stop() returns.
             Method poll = method(debezium.getClass(), "doPoll");
@@ -38,14 +38,14 @@ public final class Stopping {
         }
     }
 
-    private static Method method(Class<?> of, String name) throws NoSuchMethodException {
+    private static Method method(Class<?> type, String name) throws NoSuchMethodException {
         try {
-            return of.getDeclaredMethod(name);
+            return type.getDeclaredMethod(name);
         } catch (NoSuchMethodException e) {
-            if (of.getSuperclass() == null) {
+            if (type.getSuperclass() == null) {
                 throw e;
             }
-            return method(of.getSuperclass(), name);
+            return method(type.getSuperclass(), name);
         }
     }
 }

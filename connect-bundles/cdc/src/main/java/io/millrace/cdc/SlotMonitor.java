@@ -23,17 +23,17 @@ import org.slf4j.LoggerFactory;
  * Periodically checks how much WAL a connector's slot retains, whether or not the connector is running. Reports it as a
  * metric, warns, and drops the slot above the configured limit. Also detects new and altered tables.
  */
-final class SlotWatch implements AutoCloseable, MeterSource {
+final class SlotMonitor implements AutoCloseable, MeterSource {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SlotWatch.class);
-    private static final Duration PAUSE = Duration.ofSeconds(10);
-    private static final Duration LAST_READER = Duration.ofSeconds(10);
-    private static final Duration PAUSED = Duration.ofSeconds(2);
-    private static final Duration LOOK = Duration.ofMillis(100);
-    private static final Meter KEPT = Meter.gauge("millrace_capture_slot_kept_bytes", "Bytes of WAL that a database server retains for a connector's replication slot.");
+    private static final Logger LOG = LoggerFactory.getLogger(SlotMonitor.class);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration DROP_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration FORCE_STOP_DELAY = Duration.ofSeconds(2);
+    private static final Duration DROP_RETRY_INTERVAL = Duration.ofMillis(100);
+    private static final Meter RETAINED_BYTES = Meter.gauge("millrace_capture_slot_kept_bytes", "Bytes of WAL that a database server retains for a connector's replication slot.");
 
     /** A catalog fingerprint. It changes when a table is created or its columns, key or replica identity change. */
-    private static final String CATALOGUE = """
+    private static final String CATALOG_FINGERPRINT = """
             SELECT concat_ws(' ', count(*), max(oid::bigint), count(*) FILTER (WHERE relreplident <> 'd'), (SELECT count(*) FROM pg_index WHERE indisprimary),
                 (SELECT sum(indexrelid::bigint) FROM pg_index WHERE indisreplident), (SELECT sum(inhrelid::bigint) FROM pg_inherits), sum(hashtext(relname || relreplident::text)::bigint),
               (SELECT sum(hashtext(attname || ' ' || atttypid || ' ' || atttypmod)::bigint) FROM pg_attribute WHERE attrelid >= 16384 AND attnum > 0 AND NOT attisdropped))
@@ -42,42 +42,42 @@ final class SlotWatch implements AutoCloseable, MeterSource {
     private final Map<String, String> properties;
     private final String connector;
     private final SlotLimits limits;
-    private final Duration pause;
-    private final SilentChanges silent;
+    private final Duration interval;
+    private final SilentChanges silentChanges;
     private final Thread thread;
     private final ServiceRegistration<MeterSource> meters;
-    private volatile long kept;
+    private volatile long retainedBytes;
     // Used by the monitor thread only.
-    private long told;
-    private String catalogue = "";
+    private long warnedAt;
+    private String catalogFingerprint = "";
 
-    private SlotWatch(Map<String, String> properties, Duration pause) {
+    private SlotMonitor(Map<String, String> properties, Duration interval) {
         this.properties = properties;
         this.connector = CaptureConfig.name(properties).connector();
         this.limits = SlotLimits.of(properties);
-        this.pause = pause;
-        this.silent = new SilentChanges(properties);
-        this.thread = Thread.ofVirtual().name("capture-slot-monitor-" + connector).unstarted(this::watch);
-        Bundle bundle = FrameworkUtil.getBundle(SlotWatch.class);
+        this.interval = interval;
+        this.silentChanges = new SilentChanges(properties);
+        this.thread = Thread.ofVirtual().name("capture-slot-monitor-" + connector).unstarted(this::run);
+        Bundle bundle = FrameworkUtil.getBundle(SlotMonitor.class);
         this.meters = bundle == null || bundle.getBundleContext() == null ? null : bundle.getBundleContext().registerService(MeterSource.class, this, null);
     }
 
-    static SlotWatch start(Map<String, String> properties) {
-        return start(properties, PAUSE);
+    static SlotMonitor start(Map<String, String> properties) {
+        return start(properties, CHECK_INTERVAL);
     }
 
-    static SlotWatch start(Map<String, String> properties, Duration pause) {
-        SlotWatch watch = new SlotWatch(properties, pause);
-        watch.thread.start();
-        return watch;
+    static SlotMonitor start(Map<String, String> properties, Duration interval) {
+        SlotMonitor monitor = new SlotMonitor(properties, interval);
+        monitor.thread.start();
+        return monitor;
     }
 
-    private void watch() {
+    private void run() {
         while (!Thread.currentThread().isInterrupted()) {
-            try (PostgresConnection opened = Sql.connect(properties)) {
+            try (PostgresConnection postgres = Sql.connect(properties)) {
                 while (true) {
-                    look(opened.connection());
-                    Thread.sleep(pause);
+                    check(postgres.connection());
+                    Thread.sleep(interval);
                 }
             } catch (InterruptedException _) {
                 return;
@@ -86,65 +86,65 @@ final class SlotWatch implements AutoCloseable, MeterSource {
                 LOG.debug("cannot check the replication slot of connector {}", connector, e);
             }
             try {
-                Thread.sleep(pause);
+                Thread.sleep(interval);
             } catch (InterruptedException _) {
                 return;
             }
         }
     }
 
-    private void look(Connection connection) throws SQLException {
+    private void check(Connection connection) throws SQLException {
         Optional<ReplicationSlot> slot = ReplicationSlot.find(connection, properties.get("slot.name"));
-        kept = slot.map(ReplicationSlot::kept).orElse(0L);
-        if (limits.exceeded(kept)) {
+        retainedBytes = slot.map(ReplicationSlot::kept).orElse(0L);
+        if (limits.exceeded(retainedBytes)) {
             drop(connection, slot.get());
-        } else if (limits.worthTelling(kept, told)) {
-            told = kept;
-            LOG.warn("replication slot {} of connector {} retains {} of WAL on {}{}", slot.get().name(), connector, SlotLimits.size(kept), Sql.address(properties),
+        } else if (limits.shouldWarn(retainedBytes, warnedAt)) {
+            warnedAt = retainedBytes;
+            LOG.warn("replication slot {} of connector {} retains {} of WAL on {}{}", slot.get().name(), connector, SlotLimits.size(retainedBytes), Sql.address(properties),
                     RunningCapture.find(connector).isPresent() ? ": the connector is paused, or cannot keep up with the changes" : ": the connector is not running; start it or delete it");
-        } else if (kept < limits.warn() / 2) {
-            told = 0;
+        } else if (retainedBytes < limits.warn() / 2) {
+            warnedAt = 0;
         }
         Optional<RunningCapture> running = RunningCapture.find(connector);
         if (running.isPresent() && CaptureConfig.publishes(properties)) {
-            String now = Sql.text(connection, CATALOGUE);
-            if (!now.equals(catalogue)) {
-                catalogue = now;
-                lookForTables(connection, running.get());
+            String current = Sql.text(connection, CATALOG_FINGERPRINT);
+            if (!current.equals(catalogFingerprint)) {
+                catalogFingerprint = current;
+                checkTables(connection, running.get());
             }
         }
     }
 
     /** Handles tables that match the settings and were created or altered since the task started. */
-    private void lookForTables(Connection connection, RunningCapture running) throws SQLException {
+    private void checkTables(Connection connection, RunningCapture running) throws SQLException {
         Publication publication = Publication.of(connection, properties.get("publication.name"));
         if (!publication.exists() || !CaptureConfig.ownsPublication(properties)) {
-            catalogue = CaptureConfig.ownsPublication(properties) ? "" : catalogue;
+            catalogFingerprint = CaptureConfig.ownsPublication(properties) ? "" : catalogFingerprint;
             return;
         }
         try {
             Selection selection = ServerCheck.selection(connection, properties, publication);
             List<Table> missing = selection.tables().stream().filter(table -> !publication.covered().contains(table.name())).toList();
             running.warnings().conditions(selection.warnings());
-            List<Table.Name> unfit = selection.leftOut().keySet().stream().filter(publication.listed()::contains).toList();
-            if (!unfit.isEmpty() && publication.changeable()) {
-                running.warnings().add("the replica identity of " + unfit + " was changed while it was captured; downstream copies may have lost a row, so compare them with the source");
-                running.outdate();
-                catalogue = "";
+            List<Table.Name> ineligible = selection.leftOut().keySet().stream().filter(publication.listed()::contains).toList();
+            if (!ineligible.isEmpty() && publication.changeable()) {
+                running.warnings().add("the replica identity of " + ineligible + " was changed while it was captured; downstream copies may have lost a row, so compare them with the source");
+                running.requestRestart();
+                catalogFingerprint = "";
             } else if (!missing.isEmpty()) {
                 publication.requireRights(connection, selection, publication.changes(selection, true));
                 LOG.info("connector {} starts capturing new tables {}", connector, missing.stream().map(table -> table.name().quoted()).toList());
-                running.outdate();
+                running.requestRestart();
                 // The task may be starting right now with the old set of tables, so check again.
-                catalogue = "";
-            } else if (silent.look(connection, running, publication, selection)) {
-                catalogue = "";
+                catalogFingerprint = "";
+            } else if (silentChanges.check(connection, running, publication, selection)) {
+                catalogFingerprint = "";
             }
         } catch (ConnectException e) {
             LOG.debug("connector {} cannot apply changes to its set of tables", connector, e);
             if (ServerCheck.hasUncoveredKey(connection, publication)) {
                 // The restart fails with the table's name instead of sending wrong keys.
-                running.outdate();
+                running.requestRestart();
             } else {
                 running.warnings().conditions(List.of("cannot follow schema changes: " + e.getMessage()));
             }
@@ -152,29 +152,29 @@ final class SlotWatch implements AutoCloseable, MeterSource {
     }
 
     private void drop(Connection connection, ReplicationSlot slot) throws SQLException {
-        String why = "replication slot " + slot.name() + " retained " + SlotLimits.size(slot.kept()) + " of WAL, more than " + CaptureConfig.DROP_BYTES + " allows";
-        LOG.error("connector {}: {}; dropping the slot", connector, why);
-        RunningCapture.find(connector).ifPresent(running -> running.fail(why));
-        long begin = System.nanoTime();
+        String reason = "replication slot " + slot.name() + " retained " + SlotLimits.size(slot.kept()) + " of WAL, more than " + CaptureConfig.DROP_BYTES + " allows";
+        LOG.error("connector {}: {}; dropping the slot", connector, reason);
+        RunningCapture.find(connector).ifPresent(running -> running.fail(reason));
+        long startNanos = System.nanoTime();
         // The task may have restarted meanwhile with a new slot of the same name.
-        for (Optional<ReplicationSlot> now = Optional.of(slot); now.isPresent() && limits.exceeded(now.get().kept()); now = ReplicationSlot.find(connection, slot.name())) {
-            if (now.get().reader() == null) {
+        for (Optional<ReplicationSlot> current = Optional.of(slot); current.isPresent() && limits.exceeded(current.get().kept()); current = ReplicationSlot.find(connection, slot.name())) {
+            if (current.get().reader() == null) {
                 ReplicationSlot.drop(connection, slot.name());
-            } else if (System.nanoTime() - begin > LAST_READER.toNanos()) {
-                LOG.error("connector {}: cannot drop replication slot {}, because it is in use by {}", connector, slot.name(), now.get().reader());
+            } else if (System.nanoTime() - startNanos > DROP_TIMEOUT.toNanos()) {
+                LOG.error("connector {}: cannot drop replication slot {}, because it is in use by {}", connector, slot.name(), current.get().reader());
                 return;
             } else {
-                if (System.nanoTime() - begin > PAUSED.toNanos()) {
+                if (System.nanoTime() - startNanos > FORCE_STOP_DELAY.toNanos()) {
                     RunningCapture.find(connector).ifPresent(RunningCapture::stopReading);
                 }
-                LockSupport.parkNanos(LOOK.toNanos());
+                LockSupport.parkNanos(DROP_RETRY_INTERVAL.toNanos());
             }
         }
     }
 
     @Override
     public void tell(Meters all) {
-        all.gauge(KEPT, Tags.of("connector", connector), () -> kept);
+        all.gauge(RETAINED_BYTES, Tags.of("connector", connector), () -> retainedBytes);
     }
 
     @Override

@@ -16,28 +16,28 @@ import org.postgresql.core.QueryExecutorBase;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A replication connection whose streams are {@link PromptStream}s. */
-final class PromptConnection implements ReplicationConnection {
+/** A replication connection whose streams are {@link LowLatencyStream}s. */
+final class LowLatencyConnection implements ReplicationConnection {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PromptConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LowLatencyConnection.class);
 
     private final ReplicationConnection connection;
-    private final Consumer<ReplicationStream> between;
+    private final Consumer<ReplicationStream> betweenMessages;
 
     /** @param betweenMessages runs between two messages, on the streaming thread */
-    PromptConnection(ReplicationConnection connection, Consumer<ReplicationStream> between) {
+    LowLatencyConnection(ReplicationConnection connection, Consumer<ReplicationStream> betweenMessages) {
         this.connection = connection;
-        this.between = between;
+        this.betweenMessages = betweenMessages;
     }
 
     @Override
     public ReplicationStream startStreaming(WalPositionLocator position) throws SQLException, InterruptedException {
-        return new PromptStream(connection.startStreaming(position), socket(), between);
+        return new LowLatencyStream(connection.startStreaming(position), socket(), betweenMessages);
     }
 
     @Override
     public ReplicationStream startStreaming(Lsn from, WalPositionLocator position) throws SQLException, InterruptedException {
-        return new PromptStream(connection.startStreaming(from, position), socket(), between);
+        return new LowLatencyStream(connection.startStreaming(from, position), socket(), betweenMessages);
     }
 
     /** @return null if the user has configured another socket factory */
@@ -47,7 +47,7 @@ final class PromptConnection implements ReplicationConnection {
             // The driver has no API for its socket.
             Field stream = QueryExecutorBase.class.getDeclaredField("pgStream");
             stream.setAccessible(true);
-            return StreamSocket.below(((PGStream) stream.get(driver.getQueryExecutor())).getSocket()).orElse(null);
+            return StreamSocket.underlying(((PGStream) stream.get(driver.getQueryExecutor())).getSocket()).orElse(null);
         } catch (ReflectiveOperationException e) {
             LOG.warn("cannot access the PostgreSQL driver's socket, so changes are polled every few milliseconds: {}", e.toString());
             return null;

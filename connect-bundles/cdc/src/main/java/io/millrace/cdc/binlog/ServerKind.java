@@ -1,22 +1,22 @@
 package io.millrace.cdc.binlog;
 
 /** The servers that have a binlog. Each has its own Debezium connector and JDBC driver. */
-enum Kind {
+enum ServerKind {
 
     MARIADB("MariaDB", "mariadb", "MariaDb"),
     MYSQL("MySQL", "mysql", "MySql");
 
-    private final String shown;
+    private final String displayName;
     private final String scheme;
     private final String prefix;
 
-    Kind(String shown, String scheme, String prefix) {
-        this.shown = shown;
+    ServerKind(String displayName, String scheme, String prefix) {
+        this.displayName = displayName;
         this.scheme = scheme;
         this.prefix = prefix;
     }
 
-    static Kind ofScheme(String scheme) {
+    static ServerKind ofScheme(String scheme) {
         return scheme.equals(MARIADB.scheme) ? MARIADB : MYSQL;
     }
 
@@ -40,6 +40,6 @@ enum Kind {
 
     @Override
     public String toString() {
-        return shown;
+        return displayName;
     }
 }

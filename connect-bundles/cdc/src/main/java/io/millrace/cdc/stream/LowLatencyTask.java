@@ -26,7 +26,7 @@ import org.apache.kafka.connect.source.SourceRecord;
  * {@link StreamSignals}, and acknowledges a committed offset to the server without reading it back from the offset
  * store, which Debezium does between any two polls.
  */
-public final class PromptTask extends PostgresConnectorTask {
+public final class LowLatencyTask extends PostgresConnectorTask {
 
     // Written by the starting thread; read by the streaming thread, which starts concurrently.
     private volatile Consumer<ReplicationStream> signals = _ -> { };
@@ -34,22 +34,22 @@ public final class PromptTask extends PostgresConnectorTask {
     private Map<String, ?> latest;
     // Written by the committing thread; read by the thread that acknowledges the LSN to the server.
     private volatile Map<String, ?> committed;
-    private volatile Thread telling;
+    private volatile Thread acknowledgingThread;
 
     @Override
     public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration config) {
         ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started = super.start(config);
-        StreamSignals waiting = StreamSignals.of(this);
-        started.getSignalProcessor(null).ifPresent(processor -> signals = stream -> waiting.heed(processor, () -> place(stream)));
+        StreamSignals channel = StreamSignals.of(this);
+        started.getSignalProcessor(null).ifPresent(processor -> signals = stream -> channel.process(processor, () -> lastReceivedLsn(stream)));
         return started;
     }
 
     @Override
     protected ReplicationConnection buildReplicationConnection(PostgresConnection metadata, PostgresSchema schema, PostgresConnectorConfig config) throws SQLException {
-        return new PromptConnection(super.buildReplicationConnection(metadata, schema, config), stream -> signals.accept(stream));
+        return new LowLatencyConnection(super.buildReplicationConnection(metadata, schema, config), stream -> signals.accept(stream));
     }
 
-    private static long place(ReplicationStream stream) {
+    private static long lastReceivedLsn(ReplicationStream stream) {
         Lsn last = stream.lastReceivedLsn();
         return last == null ? 0 : last.asLong();
     }
@@ -67,11 +67,11 @@ public final class PromptTask extends PostgresConnectorTask {
 
     @Override
     public void performCommit() {
-        telling = Thread.currentThread();
+        acknowledgingThread = Thread.currentThread();
         try {
             super.performCommit();
         } finally {
-            telling = null;
+            acknowledgingThread = null;
         }
     }
 
@@ -81,6 +81,6 @@ public final class PromptTask extends PostgresConnectorTask {
         PostgresPartition partition = new SharedPartition(provider.getPartitions().iterator().next());
         Map<String, ?> known = committed;
         // A start must read the offset store, which may be ahead of the last commit that this task has seen.
-        return known == null || telling != Thread.currentThread() ? super.getPreviousOffsets(() -> Set.of(partition), loader) : Offsets.of(partition, loader.load(known));
+        return known == null || acknowledgingThread != Thread.currentThread() ? super.getPreviousOffsets(() -> Set.of(partition), loader) : Offsets.of(partition, loader.load(known));
     }
 }

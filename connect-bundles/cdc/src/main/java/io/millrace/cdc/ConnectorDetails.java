@@ -10,25 +10,25 @@ import java.util.Optional;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Describes a PostgreSQL CDC connector as maps, lists, strings and numbers. */
-final class Details {
+final class ConnectorDetails {
 
-    private Details() {}
+    private ConnectorDetails() {}
 
     static Map<String, Object> of(Map<String, String> properties) {
         Map<String, Object> details = new LinkedHashMap<>();
         Optional<RunningCapture> running = RunningCapture.find(CaptureConfig.name(properties).connector());
         details.put("database", Sql.address(properties));
         details.put("task", running.map(RunningCapture::phase).orElse("does not run"));
-        try (PostgresConnection opened = Sql.connect(properties)) {
-            ofServer(opened.connection(), properties, details);
+        try (PostgresConnection postgres = Sql.connect(properties)) {
+            addServerDetails(postgres.connection(), properties, details);
         } catch (SQLException | ConnectException e) {
             details.put("problem", "cannot query " + Sql.address(properties) + ": " + e.getMessage());
         }
-        details.put("notifications", running.map(RunningCapture::notices).orElse(List.of()));
+        details.put("notifications", running.map(RunningCapture::notifications).orElse(List.of()));
         return details;
     }
 
-    private static void ofServer(Connection connection, Map<String, String> properties, Map<String, Object> details) throws SQLException {
+    private static void addServerDetails(Connection connection, Map<String, String> properties, Map<String, Object> details) throws SQLException {
         Publication publication = Publication.of(connection, properties.get("publication.name"));
         Selection selection = ServerCheck.selection(connection, properties, publication);
         details.put("tables", selection.tables().stream().map(table -> table.name().quoted()).toList());
@@ -37,13 +37,13 @@ final class Details {
         details.put("left_out", leftOut);
         details.put("warnings", selection.warnings());
         if (CaptureConfig.streams(properties)) {
-            Map<String, Object> made = new LinkedHashMap<>();
-            made.put("name", properties.get("slot.name"));
+            Map<String, Object> slotDetails = new LinkedHashMap<>();
+            slotDetails.put("name", properties.get("slot.name"));
             Optional<ReplicationSlot> slot = ReplicationSlot.find(connection, properties.get("slot.name"));
-            made.put("state", slot.map(there -> there.lost() ? "lost" : there.reader() == null ? "inactive" : "read by " + there.reader()).orElse("does not exist"));
-            made.put("kept_bytes", slot.map(ReplicationSlot::kept).orElse(0L));
-            made.put("behind_bytes", slot.map(ReplicationSlot::behind).orElse(0L));
-            details.put("slot", made);
+            slotDetails.put("state", slot.map(existing -> existing.lost() ? "lost" : existing.reader() == null ? "inactive" : "read by " + existing.reader()).orElse("does not exist"));
+            slotDetails.put("kept_bytes", slot.map(ReplicationSlot::kept).orElse(0L));
+            slotDetails.put("behind_bytes", slot.map(ReplicationSlot::behind).orElse(0L));
+            details.put("slot", slotDetails);
             details.put("publication", publication.exists() ? publication.name() : null);
         }
         details.put("on_server", ServerChanges.of(connection, properties, publication, selection));

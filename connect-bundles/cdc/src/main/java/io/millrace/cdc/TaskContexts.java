@@ -11,13 +11,13 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /** Wraps a task's context so that the task starts from an offset other than the stored one. */
-public final class Beginning {
+public final class TaskContexts {
 
-    private Beginning() {}
+    private TaskContexts() {}
 
     /** Returns a context that has no stored offsets and the given settings. */
-    public static SourceTaskContext of(SourceTaskContext context, Map<String, String> settings) {
-        return (SourceTaskContext) Proxy.newProxyInstance(Beginning.class.getClassLoader(), new Class<?>[] {SourceTaskContext.class}, (_, method, arguments) -> switch (method.getName()) {
+    public static SourceTaskContext withoutOffsets(SourceTaskContext context, Map<String, String> settings) {
+        return (SourceTaskContext) Proxy.newProxyInstance(TaskContexts.class.getClassLoader(), new Class<?>[] {SourceTaskContext.class}, (_, method, arguments) -> switch (method.getName()) {
             case "offsetStorageReader" -> reader(context, _ -> null);
             case "configs" -> settings;
             default -> call(context, method, arguments);
@@ -25,16 +25,16 @@ public final class Beginning {
     }
 
     /** @param mapper maps the stored offset to the one that the task sees; null stands for no offset */
-    public static SourceTaskContext from(SourceTaskContext context, UnaryOperator<Map<String, Object>> as) {
-        return (SourceTaskContext) Proxy.newProxyInstance(Beginning.class.getClassLoader(), new Class<?>[] {SourceTaskContext.class},
-                (_, method, arguments) -> method.getName().equals("offsetStorageReader") ? reader(context, as) : call(context, method, arguments));
+    public static SourceTaskContext withMappedOffsets(SourceTaskContext context, UnaryOperator<Map<String, Object>> mapper) {
+        return (SourceTaskContext) Proxy.newProxyInstance(TaskContexts.class.getClassLoader(), new Class<?>[] {SourceTaskContext.class},
+                (_, method, arguments) -> method.getName().equals("offsetStorageReader") ? reader(context, mapper) : call(context, method, arguments));
     }
 
-    private static OffsetStorageReader reader(SourceTaskContext context, UnaryOperator<Map<String, Object>> as) {
+    private static OffsetStorageReader reader(SourceTaskContext context, UnaryOperator<Map<String, Object>> mapper) {
         return new OffsetStorageReader() {
             @Override
             public <T> Map<String, Object> offset(Map<String, T> partition) {
-                return as.apply(context.offsetStorageReader().offset(partition));
+                return mapper.apply(context.offsetStorageReader().offset(partition));
             }
 
             @Override
@@ -48,9 +48,9 @@ public final class Beginning {
         };
     }
 
-    private static Object call(Object of, Method method, Object... arguments) throws Throwable {
+    private static Object call(Object target, Method method, Object... arguments) throws Throwable {
         try {
-            return method.invoke(of, arguments);
+            return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }

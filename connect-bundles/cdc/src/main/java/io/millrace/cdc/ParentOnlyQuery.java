@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * The snapshot query for inheritance parents. The WAL reports a child's rows under the child's name only, so the
  * parent's snapshot must exclude them.
  */
-public final class OwnRows implements SnapshotQuery {
+public final class ParentOnlyQuery implements SnapshotQuery {
 
     private static final String NAME = "millrace-own-rows";
     private static final String PARENTS = "millrace.parent.tables";

@@ -10,17 +10,17 @@ import org.apache.kafka.connect.data.Struct;
  * A struct whose values are known to match its schema. Connect validates each value that is put into a struct, and all
  * of them again when the struct is nested in another. That takes several times as long as building both structs.
  */
-public final class SureStruct extends Struct {
+public final class UncheckedStruct extends Struct {
 
     /** Null if this Connect version stores a struct's values differently; they are then validated as usual. */
     private static final VarHandle VALUES = values();
 
-    public SureStruct(Schema schema) {
+    public UncheckedStruct(Schema schema) {
         super(schema);
     }
 
-    public static SureStruct copyOf(Struct struct) {
-        SureStruct copy = new SureStruct(struct.schema());
+    public static UncheckedStruct copyOf(Struct struct) {
+        UncheckedStruct copy = new UncheckedStruct(struct.schema());
         if (VALUES == null) {
             struct.schema().fields().forEach(field -> copy.put(field, struct.getWithoutDefault(field.name())));
         } else {
@@ -39,7 +39,7 @@ public final class SureStruct extends Struct {
     }
 
     /** @param value must match the field's schema; the caller is responsible for that */
-    public SureStruct set(String name, Object value) {
+    public UncheckedStruct set(String name, Object value) {
         Field field = schema().field(name);
         if (VALUES == null) {
             put(field, value);

@@ -1,7 +1,7 @@
 package io.millrace.cdc.binlog;
 
-import io.millrace.cdc.Beginning;
-import io.millrace.cdc.Stopping;
+import io.millrace.cdc.TaskContexts;
+import io.millrace.cdc.TaskStopper;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,29 +16,29 @@ import org.apache.kafka.connect.source.SourceTaskContext;
  * interrupted too, it is repeated again; afterwards streaming resumes from that offset. Like all calls into Debezium's
  * plugin, these methods must run in the plugin's scope.
  */
-final class RowsAgain {
+final class RepeatedSnapshot {
 
-    private static final Set<String> OF_CHANGES = Set.of("heartbeat.action.query", "signal.data.collection", "signal.enabled.channels", "notification.enabled.channels");
+    private static final Set<String> STREAMING_SETTINGS = Set.of("heartbeat.action.query", "signal.data.collection", "signal.enabled.channels", "notification.enabled.channels");
 
     private final SourceTask snapshot;
     private final BinlogPosition position;
     private boolean complete;
 
-    RowsAgain(SourceTask snapshot, BinlogPosition position) {
+    RepeatedSnapshot(SourceTask snapshot, BinlogPosition position) {
         this.snapshot = snapshot;
         this.position = position;
     }
 
     void start(SourceTaskContext context, Map<String, String> debezium) {
         Map<String, String> settings = new HashMap<>(debezium);
-        settings.keySet().removeAll(OF_CHANGES);
+        settings.keySet().removeAll(STREAMING_SETTINGS);
         settings.put("snapshot.mode", "initial_only");
         // Debezium marks the end of the snapshot with a heartbeat, but only if heartbeats are enabled.
         settings.put("heartbeat.interval.ms", "10000");
         // The tables may have been altered since the offset. The connector's own schema history must continue from that
         // offset, so this snapshot uses a temporary one.
         settings.put("schema.history.internal", "io.debezium.relational.history.MemorySchemaHistory");
-        snapshot.initialize(Beginning.of(context, settings));
+        snapshot.initialize(TaskContexts.withoutOffsets(context, settings));
         snapshot.start(settings);
     }
 
@@ -67,6 +67,6 @@ final class RowsAgain {
     }
 
     void stop() {
-        Stopping.stop(snapshot);
+        TaskStopper.stop(snapshot);
     }
 }

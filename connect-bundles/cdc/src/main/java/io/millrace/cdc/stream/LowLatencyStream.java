@@ -8,35 +8,35 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
 /** Blocks on the socket when no message is pending. Debezium would sleep after a few empty polls, adding latency. */
-final class PromptStream implements ReplicationStream {
+final class LowLatencyStream implements ReplicationStream {
 
     /** Debezium sends heartbeats and checks for a stop between two waits. */
     private static final int WAIT_MS = 50;
-    private static final int BLIND_PAUSE_MS = 2;
+    private static final int POLL_INTERVAL_MS = 2;
 
     private final ReplicationStream stream;
     private final StreamSocket socket;
-    private final Consumer<ReplicationStream> between;
+    private final Consumer<ReplicationStream> betweenMessages;
 
     /**
      * @param socket null if the socket is not accessible
      * @param betweenMessages runs between two messages, on the streaming thread
      */
-    PromptStream(ReplicationStream stream, StreamSocket socket, Consumer<ReplicationStream> between) {
+    LowLatencyStream(ReplicationStream stream, StreamSocket socket, Consumer<ReplicationStream> betweenMessages) {
         this.stream = stream;
         this.socket = socket;
-        this.between = between;
+        this.betweenMessages = betweenMessages;
     }
 
     @Override
     public boolean readPending(ReplicationMessageProcessor processor) throws SQLException, InterruptedException {
-        between.accept(stream);
-        return stream.readPending(processor) || arrived() && stream.readPending(processor);
+        betweenMessages.accept(stream);
+        return stream.readPending(processor) || awaitData() && stream.readPending(processor);
     }
 
-    private boolean arrived() throws InterruptedException {
+    private boolean awaitData() throws InterruptedException {
         if (socket == null) {
-            Thread.sleep(BLIND_PAUSE_MS);
+            Thread.sleep(POLL_INTERVAL_MS);
             return false;
         }
         try {
