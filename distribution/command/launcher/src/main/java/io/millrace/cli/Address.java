@@ -14,12 +14,12 @@ record Address(String host, int port) {
      * @param text may start with a scheme or listener name; an IPv6 address needs brackets if a port follows
      * @param defaultPort used if the text has no port
      */
-    static Address parse(String text, int port) throws IOException {
+    static Address parse(String text, int defaultPort) throws IOException {
         String bare = text.strip().replaceFirst("^[A-Za-z0-9_+.-]+://", "").replaceFirst("/.*$", "");
         int colon = bare.lastIndexOf(':');
         boolean hasPort = colon >= 0 && (bare.indexOf(':') == colon || bare.charAt(colon - 1) == ']');
         String host = (hasPort ? bare.substring(0, colon) : bare).replaceAll("[\\[\\]]", "");
-        String digits = hasPort ? bare.substring(colon + 1) : Integer.toString(port);
+        String digits = hasPort ? bare.substring(colon + 1) : Integer.toString(defaultPort);
         if (host.isEmpty() || !digits.matches("\\d{1,5}") || Integer.parseInt(digits) >= PORTS) {
             throw new IOException("'" + text + "' is not a valid address; use HOST:PORT, such as localhost:9092");
         }

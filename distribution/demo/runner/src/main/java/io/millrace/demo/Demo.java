@@ -70,7 +70,7 @@ public final class Demo implements Callable<Integer> {
     @Option(names = "--kafka", paramLabel = "HOST:PORT,..", description = "Run on this Kafka cluster, with one node; the demo's topics are not deleted afterwards.")
     private String kafka;
 
-    @Option(names = "--http", paramLabel = "HOST:PORT", defaultValue = "localhost:8083", description = "REST (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--http", paramLabel = "HOST:PORT", defaultValue = "localhost:8083", description = "Address of the REST API and web console (default: ${DEFAULT-VALUE}).")
     private String http;
 
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
