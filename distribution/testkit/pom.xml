@@ -4,9 +4,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.millrace</groupId><artifactId>millrace-distribution</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>millrace-plugin-testkit</artifactId>
-  <name>Millrace for the tests of plugin authors: the whole platform in the test's own process</name>
+  <name>Millrace test kit for plugin authors</name>
   <dependencies>
-    <!-- The version that plugins meet; src/main/dev/pom.xml, which is what authors get, names the same. -->
+    <!-- The version that plugins run against. It must match src/main/dev/pom.xml, which plugin authors get. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.api.version}</version></dependency>
   </dependencies>
 </project>

@@ -15,7 +15,7 @@
       <groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId><version>${jackson.version}</version>
       <exclusions><exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <!-- From the platform's own bundle, which bin/millrace puts on the class path of commands; never on that of the platform. -->
+    <!-- Provided by the Kafka bundle, which bin/millrace puts on the class path of commands but never of a node. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

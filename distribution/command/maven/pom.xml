@@ -30,7 +30,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- A folder of its own in the distribution: loaded by the one command that needs it, never on the launcher's class path. -->
+        <!-- A separate directory in the distribution, loaded by the one command that needs it, never on the launcher's class path. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

@@ -1,8 +1,8 @@
 <configuration>
-  <!-- No scanning, no JMX: the start stays quick. millrace.data is set by the launcher. -->
+  <!-- Scanning and JMX are off to keep startup fast. The launcher sets millrace.data. -->
   <appender name="file" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${millrace.data}/logs/millrace.log</file>
-    <!-- While a cluster is away, its clients would fill the file. -->
+    <!-- While a cluster is unreachable, its clients would fill the file with warnings. -->
     <filter class="io.millrace.launcher.RepeatedWarnings"/>
     <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">
       <fileNamePattern>${millrace.data}/logs/millrace.%i.log</fileNamePattern>
@@ -15,7 +15,7 @@
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{30} - %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Who was allowed and refused what. Sifted, so that there is no file where nobody has to log in. -->
+  <!-- The audit log. A sifting appender creates the file on first use, so an unsecured node has none. -->
   <appender name="audit" class="ch.qos.logback.classic.sift.SiftingAppender">
     <discriminator><key>log</key><defaultValue>audit</defaultValue></discriminator>
     <sift>
@@ -42,21 +42,21 @@
       <pattern>%level %logger{0}: %msg%n%nopex</pattern>
     </encoder>
   </appender>
-  <!-- Each client would list its whole configuration. -->
+  <!-- At INFO, every client logs its whole configuration. -->
   <logger name="org.apache.kafka" level="WARN"/>
-  <!-- Each try to reach a broker that is away; who needs it says so once. -->
+  <!-- Logs every failed connection attempt. The component that needs the broker reports the outage once. -->
   <logger name="org.apache.kafka.clients.NetworkClient" additivity="false"><appender-ref ref="file"/></logger>
-  <!-- Batches that are sent again, as a Kafka broker asks for whenever a transaction follows another one closely. -->
+  <!-- Warns about retried batches, which are normal on Kafka when transactions follow each other closely. -->
   <logger name="org.apache.kafka.clients.producer.internals.Sender" level="ERROR"/>
-  <!-- Debezium fears for every first start of a capture; what a connector's task fails of is said without it. -->
+  <!-- Debezium warns at the first start of every CDC connector. Task failures are reported separately. -->
   <logger name="io.debezium.connector.postgresql.PostgresConnectorTask" additivity="false"><appender-ref ref="file"/></logger>
-  <!-- It warns of every change while no rows have been asked for since a start without any. -->
+  <!-- Warns about every change event after a start without a snapshot, until a snapshot is requested. -->
   <logger name="io.debezium.connector.postgresql.PostgresReadOnlyIncrementalSnapshotChangeEventSource" level="ERROR"/>
-  <!-- A group that is not there yet. -->
+  <!-- Logs an error for a group that does not exist yet. -->
   <logger name="org.apache.kafka.clients.admin.internals.DescribeConsumerGroupsHandler" level="OFF"/>
-  <!-- Every try to join a group of a Kafka cluster; the node says once why it cannot. -->
+  <!-- Logs every attempt to join a group on an external Kafka cluster. The node reports the cause once. -->
   <logger name="io.millrace.remote.group.Coordinator" level="OFF"/>
-  <!-- After a crash Kafka Streams builds its state again from the changelogs, which it tells as errors; why a job fails is said without it. -->
+  <!-- Kafka Streams logs normal state restoration after a crash as errors. Job failures are reported separately. -->
   <logger name="org.apache.kafka.streams.StreamsConfig" level="ERROR"/>
   <logger name="org.apache.kafka.streams.processor.internals.TaskManager" level="OFF"/>
   <logger name="org.apache.kafka.streams.processor.internals.StreamThread" level="OFF"/>
