@@ -3,7 +3,7 @@ package io.millrace.cli;
 import io.millrace.cli.acl.AclChange;
 import io.millrace.cli.acl.AclNames;
 import io.millrace.cli.acl.AclResources;
-import io.millrace.cli.acl.AclText;
+import io.millrace.cli.acl.AclFormatter;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -38,17 +38,17 @@ final class Acls implements Runnable {
     int list(@Parameters(paramLabel = "PRINCIPAL", arity = "0..*", description = "A user name, or TYPE:NAME.") List<String> parameters,
             @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Alternative to the positional parameter. Repeatable.") List<String> options,
             @Mixin AclResources resources, @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
-        List<String> principals = usage("list", () -> Stream.of(parameters, options).flatMap(Stream::ofNullable).flatMap(List::stream).map(AclNames::principal).toList());
-        List<ResourcePatternFilter> filters = usage("list", resources::filters);
+        List<String> principals = parseOrFail("list", () -> Stream.of(parameters, options).flatMap(Stream::ofNullable).flatMap(List::stream).map(AclNames::principal).toList());
+        List<ResourcePatternFilter> filters = parseOrFail("list", resources::filters);
         try (Admin admin = target.admin()) {
-            return print(output, all(admin).stream().filter(acl -> principals.isEmpty() || principals.contains(acl.entry().principal()))
+            return print(output, describeAll(admin).stream().filter(acl -> principals.isEmpty() || principals.contains(acl.entry().principal()))
                     .filter(acl -> filters.stream().anyMatch(filter -> filter.matches(acl.pattern()))).toList());
         }
     }
 
     @Command(name = "grant", sortOptions = false, mixinStandardHelpOptions = true, description = "Add ACLs and print them.")
     int grant(@Mixin AclChange change, @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
-        Collection<AclBinding> acls = usage("grant", change::toGrant);
+        Collection<AclBinding> acls = parseOrFail("grant", change::toGrant);
         try (Admin admin = target.admin()) {
             create(admin, acls);
             return print(output, acls);
@@ -61,51 +61,51 @@ final class Acls implements Runnable {
             @Option(names = "--dry-run", description = "Only print what would be deleted.") boolean dryRun,
             @Option(names = "--force", description = "Warn instead of failing if no ACL matches.") boolean lenient,
             @Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
-        usage("revoke", () -> change.toRevoke(List.of(), all));
+        parseOrFail("revoke", () -> change.toRevoke(List.of(), all));
         try (Admin admin = target.admin()) {
-            List<AclBinding> acls = change.toRevoke(all(admin), all);
+            List<AclBinding> acls = change.toRevoke(describeAll(admin), all);
             if (acls.isEmpty()) {
-                String none = "no ACL matches, so nothing was revoked; 'millrace acl list' shows the ACLs; specify a prefix or * exactly as it was granted";
+                String message = "no ACL matches, so nothing was revoked; 'millrace acl list' shows the ACLs; specify a prefix or * exactly as it was granted";
                 if (!lenient) {
-                    throw new IOException(none);
+                    throw new IOException(message);
                 }
-                System.err.println("warning: " + none);
+                System.err.println("warning: " + message);
             }
-            return print(output, dryRun || acls.isEmpty() ? acls : answer(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all()));
+            return print(output, dryRun || acls.isEmpty() ? acls : await(admin.deleteAcls(acls.stream().map(AclBinding::toFilter).toList()).all()));
         }
     }
 
-    static Collection<AclBinding> all(Admin admin) throws IOException, InterruptedException {
-        return answer(admin.describeAcls(AclBindingFilter.ANY).values());
+    static Collection<AclBinding> describeAll(Admin admin) throws IOException, InterruptedException {
+        return await(admin.describeAcls(AclBindingFilter.ANY).values());
     }
 
     static void create(Admin admin, Collection<AclBinding> acls) throws IOException, InterruptedException {
-        answer(admin.createAcls(acls).all());
+        await(admin.createAcls(acls).all());
     }
 
-    private static <T> T answer(KafkaFuture<T> future) throws IOException, InterruptedException {
+    private static <T> T await(KafkaFuture<T> future) throws IOException, InterruptedException {
         try {
-            return Answers.of(future);
-        } catch (IOException failed) {
-            if (failed.getCause() instanceof SecurityDisabledException) {
-                throw new IOException("the cluster has no authorizer, so it has no ACLs and allows all operations; run 'millrace secure' to enable ACLs", failed.getCause());
+            return KafkaResults.await(future);
+        } catch (IOException e) {
+            if (e.getCause() instanceof SecurityDisabledException) {
+                throw new IOException("the cluster has no authorizer, so it has no ACLs and allows all operations; run 'millrace secure' to enable ACLs", e.getCause());
             }
-            if (failed.getCause() instanceof ClusterAuthorizationException) {
-                throw new IOException("not authorized: listing ACLs requires the Describe permission on the cluster, and changing them requires Alter", failed.getCause());
+            if (e.getCause() instanceof ClusterAuthorizationException) {
+                throw new IOException("not authorized: listing ACLs requires the Describe permission on the cluster, and changing them requires Alter", e.getCause());
             }
-            throw failed;
+            throw e;
         }
     }
 
-    private <T> T usage(String command, Supplier<T> parsed) {
+    private <T> T parseOrFail(String command, Supplier<T> parser) {
         try {
-            return parsed.get();
-        } catch (IllegalArgumentException wrong) {
-            throw new CommandLine.ParameterException(spec.subcommands().get(command), wrong.getMessage(), wrong);
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.ParameterException(spec.subcommands().get(command), e.getMessage(), e);
         }
     }
 
     private static int print(Output output, Collection<AclBinding> acls) {
-        return output.rows(AclText.rows(acls), "principal", "permission", "operation", "resource", "name", "pattern", "host");
+        return output.printTable(AclFormatter.rows(acls), "principal", "permission", "operation", "resource", "name", "pattern", "host");
     }
 }

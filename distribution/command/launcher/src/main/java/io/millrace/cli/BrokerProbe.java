@@ -29,7 +29,7 @@ import org.apache.kafka.common.requests.SaslHandshakeResponse;
  */
 final class BrokerProbe {
 
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
     /** The oldest version that both Kafka 4 and every broker since 1.0 support. */
     private static final short METADATA_VERSION = 4;
@@ -67,12 +67,12 @@ final class BrokerProbe {
             SaslHandshakeResponse response = (SaslHandshakeResponse) exchange(socket,
                     new SaslHandshakeRequest(new SaslHandshakeRequestData().setMechanism(preferred), HANDSHAKE_VERSION));
             return Optional.of(response.error() == Errors.ILLEGAL_SASL_STATE ? List.of() : response.enabledMechanisms());
-        } catch (SocketTimeoutException silent) {
-            throw new IOException(address + " did not respond within " + TIMEOUT_MILLIS / 1000 + " s; check that it is a Kafka listener", silent);
-        } catch (IOException failed) {
-            if (failed.getCause() instanceof CertificateException) {
-                throw new IOException("the certificate of " + address + " is not trusted: " + failed.getMessage()
-                        + "; pass the CA certificate (PEM) with --ca", failed);
+        } catch (SocketTimeoutException e) {
+            throw new IOException(address + " did not respond within " + TIMEOUT_MS / 1000 + " s; check that it is a Kafka listener", e);
+        } catch (IOException e) {
+            if (e.getCause() instanceof CertificateException) {
+                throw new IOException("the certificate of " + address + " is not trusted: " + e.getMessage()
+                        + "; pass the CA certificate (PEM) with --ca", e);
             }
             return Optional.empty();
         }
@@ -81,12 +81,12 @@ final class BrokerProbe {
     private static Socket connect(Address address) throws IOException {
         Socket socket = new Socket();
         try {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MS);
+            socket.setSoTimeout(TIMEOUT_MS);
             return socket;
-        } catch (IOException failed) {
+        } catch (IOException e) {
             socket.close();
-            throw failed;
+            throw e;
         }
     }
 
@@ -101,8 +101,8 @@ final class BrokerProbe {
         }
         try {
             return AbstractResponse.parseResponse(ByteBuffer.wrap(input.readNBytes(size)), header);
-        } catch (RuntimeException malformed) {
-            throw new IOException("not a Kafka response", malformed);
+        } catch (RuntimeException e) {
+            throw new IOException("not a Kafka response", e);
         }
     }
 }

@@ -72,7 +72,7 @@ final class Capture implements Callable<Integer> {
     int show(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "CONNECTOR") String name) throws IOException {
         Map<?, ?> details = (Map<?, ?>) target.rest().get("/connectors/" + Rest.encode(name) + "/details");
         if (output.isJson()) {
-            return output.whole(details);
+            return output.printJson(details);
         }
         CaptureReport.of(name, details).forEach(System.out::println);
         return 0;
@@ -84,7 +84,7 @@ final class Capture implements Callable<Integer> {
             @Parameters(paramLabel = "TABLE", arity = "0..*", description = "schema.table (default: all captured tables).") List<String> tables) throws IOException {
         String query = tables == null ? "" : "&data-collections=" + Rest.encode(String.join(",", tables));
         Object signal = target.rest().send("POST", "/connectors/" + Rest.encode(name) + "/signals?type=execute-snapshot" + query, null);
-        return output.done("incremental snapshot requested; 'millrace capture show " + name + "' shows its progress", signal instanceof Map<?, ?> fields ? fields : Map.of());
+        return output.printResult("incremental snapshot requested; 'millrace capture show " + name + "' shows its progress", signal instanceof Map<?, ?> fields ? fields : Map.of());
     }
 
     private static URL[] jars(Path home) throws IOException {

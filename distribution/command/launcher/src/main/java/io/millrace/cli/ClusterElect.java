@@ -54,15 +54,15 @@ final class ClusterElect implements Callable<Integer> {
                 return 0;
             }
             Map<TopicPartition, Optional<Throwable>> results =
-                    Answers.of(admin.electLeaders(ElectionType.UNCLEAN, offline).partitions());
-            boolean all = true;
+                    KafkaResults.await(admin.electLeaders(ElectionType.UNCLEAN, offline).partitions());
+            boolean allElected = true;
             for (TopicPartition partition : offline) {
                 Optional<Throwable> failure =
                         results.get(partition).filter(cause -> !(cause instanceof ElectionNotNeededException));
-                all &= failure.isEmpty();
+                allElected &= failure.isEmpty();
                 report(partition, failure.isEmpty(), failure.map(ClusterElect::reason).orElse("has a leader"));
             }
-            return all ? 0 : 1;
+            return allElected ? 0 : 1;
         }
     }
 
@@ -73,18 +73,18 @@ final class ClusterElect implements Callable<Integer> {
     }
 
     private void report(TopicPartition partition, boolean elected, String text) {
-        output.done(partition + " " + text, row("topic", partition.topic(), "partition", partition.partition(), "elected", elected));
+        output.printResult(partition + " " + text, row("topic", partition.topic(), "partition", partition.partition(), "elected", elected));
     }
 
     private Set<TopicPartition> offline(Admin admin) throws IOException, InterruptedException {
-        Set<String> known = Answers.of(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        Set<String> existing = KafkaResults.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         for (String topic : topics) {
-            if (!known.contains(topic)) {
-                throw Answers.absent("topic", topic, known);
+            if (!existing.contains(topic)) {
+                throw KafkaResults.notFound("topic", topic, existing);
             }
         }
         Set<TopicPartition> offline = new LinkedHashSet<>();
-        Answers.of(admin.describeTopics(topics.isEmpty() ? known : Set.copyOf(topics)).allTopicNames()).values().stream()
+        KafkaResults.await(admin.describeTopics(topics.isEmpty() ? existing : Set.copyOf(topics)).allTopicNames()).values().stream()
                 .sorted(Comparator.comparing(TopicDescription::name))
                 .forEach(topic -> topic.partitions().stream()
                         .filter(partition -> partition.leader() == null || partition.leader().id() < 0)

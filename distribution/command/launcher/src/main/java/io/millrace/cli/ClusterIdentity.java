@@ -20,13 +20,13 @@ final class ClusterIdentity {
     private ClusterIdentity() {}
 
     /** @throws IOException unless a client with these settings connects to the cluster with the expected id */
-    static void require(String expected, String url, Map<String, Object> settings) throws IOException {
+    static void requireClusterId(String expected, String url, Map<String, Object> settings) throws IOException {
         try (Admin admin = KafkaTarget.admin(settings)) {
             // The admin client sends this to an advertised address, like all later requests.
-            String found = Answers.of(admin.describeCluster().clusterId());
-            if (!expected.equals(found)) {
+            String actual = KafkaResults.await(admin.describeCluster().clusterId());
+            if (!expected.equals(actual)) {
                 throw new IOException(url + " belongs to cluster " + expected + ", but from this host " + settings.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)
-                        + " connects to cluster " + found + ", so nothing was done; " + ADVICE);
+                        + " connects to cluster " + actual + ", so nothing was done; " + ADVICE);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -35,14 +35,14 @@ final class ClusterIdentity {
     }
 
     /** @throws IOException if a plaintext broker advertises a loopback address that another local cluster uses */
-    static void requireOne(Address bootstrap) throws IOException {
-        Optional<BrokerProbe.Cluster> named = BrokerProbe.cluster(bootstrap);
-        for (Address advertised : named.map(BrokerProbe.Cluster::brokers).orElse(List.of())) {
+    static void requireSameCluster(Address bootstrap) throws IOException {
+        Optional<BrokerProbe.Cluster> expected = BrokerProbe.cluster(bootstrap);
+        for (Address advertised : expected.map(BrokerProbe.Cluster::brokers).orElse(List.of())) {
             boolean isBootstrap = advertised.port() == bootstrap.port() && bootstrap.isLoopback();
-            Optional<BrokerProbe.Cluster> found = advertised.isLoopback() && !isBootstrap ? BrokerProbe.cluster(advertised) : Optional.empty();
-            if (found.isPresent() && !found.get().id().equals(named.orElseThrow().id())) {
-                throw new IOException(bootstrap + " belongs to cluster " + named.orElseThrow().id() + " and advertises " + advertised + ", which from this host connects to cluster "
-                        + found.get().id() + ", so nothing was done; " + ADVICE);
+            Optional<BrokerProbe.Cluster> actual = advertised.isLoopback() && !isBootstrap ? BrokerProbe.cluster(advertised) : Optional.empty();
+            if (actual.isPresent() && !actual.get().id().equals(expected.orElseThrow().id())) {
+                throw new IOException(bootstrap + " belongs to cluster " + expected.orElseThrow().id() + " and advertises " + advertised + ", which from this host connects to cluster "
+                        + actual.get().id() + ", so nothing was done; " + ADVICE);
             }
         }
     }

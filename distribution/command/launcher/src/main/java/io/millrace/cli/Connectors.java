@@ -42,7 +42,7 @@ final class Connectors implements Runnable {
             });
         }
         if (output.isJson()) {
-            return output.whole(found);
+            return output.printJson(found);
         }
         table.print(System.out);
         return 0;
@@ -52,35 +52,35 @@ final class Connectors implements Runnable {
     int types(@Mixin RestTarget target, @Mixin Output output) throws IOException {
         List<Map<?, ?>> types = new ArrayList<>();
         ((List<?>) target.rest().get("/connector-plugins")).forEach(type -> types.add((Map<?, ?>) type));
-        return output.rows(types, "class", "type", "version");
+        return output.printTable(types, "class", "type", "version");
     }
 
     @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a connector. Its plugin validates the settings first.")
     int create(@Mixin RestTarget target, @Mixin Output output,
             @Parameters(paramLabel = "ARG", arity = "1..*", description = "The connector's name, then its settings. " + WORDS) List<String> words) throws IOException {
         Definition definition = definition(words);
-        String name = definition.word(0, NAME) == null ? definition.settings().get(NAME) : definition.word(0, NAME);
+        String name = definition.argument(0, NAME) == null ? definition.settings().get(NAME) : definition.argument(0, NAME);
         if (name == null) {
             throw new CommandLine.ParameterException(spec.commandLine(), "the connector name is missing; specify it before the settings");
         }
         Rest rest = target.rest();
-        if (!new ConnectorSettings(rest).areRight(name, definition.settings(), output)) {
+        if (!new ConnectorSettings(rest).validate(name, definition.settings(), output)) {
             return 1;
         }
         Map<String, Object> body = new TreeMap<>(definition.fields());
         body.put(NAME, name);
         body.put("config", definition.settings());
         rest.sendJson("POST", "/connectors", body);
-        return output.done("created " + name, row(NAME, name, "created", true));
+        return output.printResult("created " + name, row(NAME, name, "created", true));
     }
 
     @Command(name = "validate", mixinStandardHelpOptions = true, description = "Validate a connector's settings without creating it.")
     int validate(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "ARG", arity = "1..*", description = WORDS) List<String> words)
             throws IOException {
         Definition definition = definition(words);
-        String name = definition.word(0, NAME);
-        boolean right = new ConnectorSettings(target.rest()).areRight(name, definition.settings(), output);
-        return right ? output.done("the settings are valid", row(NAME, name, "valid", true, "errors", List.of())) : 1;
+        String name = definition.argument(0, NAME);
+        boolean right = new ConnectorSettings(target.rest()).validate(name, definition.settings(), output);
+        return right ? output.printResult("the settings are valid", row(NAME, name, "valid", true, "errors", List.of())) : 1;
     }
 
     @Command(name = "config", mixinStandardHelpOptions = true, description = "Show a connector's settings, or change them.")
@@ -89,17 +89,17 @@ final class Connectors implements Runnable {
             @Option(names = "--unset", paramLabel = "KEY", description = "Remove a setting. Repeatable.") List<String> unset) throws IOException {
         Rest rest = target.rest();
         ConnectorSettings settings = new ConnectorSettings(rest);
-        Map<String, String> present = settings.of(name);
+        Map<String, String> present = settings.fetch(name);
         if (words == null && unset == null) {
             if (output.isJson()) {
-                return output.whole(present);
+                return output.printJson(present);
             }
             ConnectorSettings.print(present);
             return 0;
         }
         Definition definition = definition(words == null ? List.of() : words);
-        if (!definition.words().isEmpty()) {
-            throw new CommandLine.ParameterException(spec.commandLine(), definition.words().getFirst() + " is neither KEY=VALUE nor a .json or .properties file");
+        if (!definition.arguments().isEmpty()) {
+            throw new CommandLine.ParameterException(spec.commandLine(), definition.arguments().getFirst() + " is neither KEY=VALUE nor a .json or .properties file");
         }
         Map<String, String> changed = definition.hasFile() ? definition.settings() : new TreeMap<>(present);
         changed.putAll(definition.settings());
@@ -108,17 +108,17 @@ final class Connectors implements Runnable {
             throw new IOException(name + " has no setting " + unset.stream().filter(key -> !changed.containsKey(key)).findFirst().orElse(""));
         }
         changed.keySet().removeAll(unset == null ? List.of() : unset);
-        if (!settings.areRight(name, changed, output)) {
+        if (!settings.validate(name, changed, output)) {
             return 1;
         }
         rest.sendJson("PUT", "/connectors/" + Rest.encode(name) + "/config", changed);
-        return output.done("changed " + name, row(NAME, name, "changed", true));
+        return output.printResult("changed " + name, row(NAME, name, "changed", true));
     }
 
     private static Definition definition(List<String> words) throws IOException {
         Definition definition = Definition.of(words, FIELDS);
-        if (definition.words().size() > 1) {
-            throw new IOException("'" + definition.words().get(1) + "' is neither KEY=VALUE nor a .json or .properties file");
+        if (definition.arguments().size() > 1) {
+            throw new IOException("'" + definition.arguments().get(1) + "' is neither KEY=VALUE nor a .json or .properties file");
         }
         return definition;
     }
@@ -127,7 +127,7 @@ final class Connectors implements Runnable {
     int status(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name) throws IOException {
         Map<?, ?> status = (Map<?, ?>) target.rest().get("/connectors/" + Rest.encode(name) + "/status");
         if (output.isJson()) {
-            return output.whole(status);
+            return output.printJson(status);
         }
         Map<?, ?> connector = (Map<?, ?>) status.get("connector");
         System.out.println(name + ": " + connector.get("state") + trace(connector));
@@ -144,14 +144,14 @@ final class Connectors implements Runnable {
         String path = "/connectors/" + Rest.encode(name) + "/offsets";
         if (reset) {
             target.rest().send("DELETE", path, null);
-            return output.done("reset the offsets of " + name, row(NAME, name, "reset", true));
+            return output.printResult("reset the offsets of " + name, row(NAME, name, "reset", true));
         }
         List<Map<String, Object>> rows = new ArrayList<>();
         for (Object each : (List<?>) ((Map<?, ?>) target.rest().get(path)).get("offsets")) {
             Map<?, ?> fields = (Map<?, ?>) each;
             rows.add(row("partition", fields.get("partition"), "offset", fields.get("offset")));
         }
-        return output.rows(rows, "partition", "offset");
+        return output.printTable(rows, "partition", "offset");
     }
 
     @Command(name = "pause", mixinStandardHelpOptions = true, description = "Pause a connector.")
@@ -181,7 +181,7 @@ final class Connectors implements Runnable {
 
     private static int change(RestTarget target, Output output, String method, String name, String path, String done) throws IOException {
         target.rest().send(method, "/connectors/" + Rest.encode(name) + path, null);
-        return output.done(done + " " + name, row(NAME, name, done, true));
+        return output.printResult(done + " " + name, row(NAME, name, done, true));
     }
 
     private static String tasks(Map<?, ?> status) {

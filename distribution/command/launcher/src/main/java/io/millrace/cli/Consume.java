@@ -1,8 +1,8 @@
 package io.millrace.cli;
 
-import io.millrace.cli.record.Form;
+import io.millrace.cli.record.SerdeType;
 import io.millrace.cli.record.Position;
-import io.millrace.cli.record.RecordText;
+import io.millrace.cli.record.RecordFormatter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ final class Consume implements Callable<Integer> {
     @Option(names = {"-t", "--topic"}, paramLabel = "TOPIC", description = "Alternative to the positional parameter.")
     private List<String> topicOptions;
 
-    @Option(names = {"--from", "--offset"}, paramLabel = "POSITION", defaultValue = "beginning", description = "Where to start: " + Position.WORDS + " (default: ${DEFAULT-VALUE}).")
+    @Option(names = {"--from", "--offset"}, paramLabel = "POSITION", defaultValue = "beginning", description = "Where to start: " + Position.FORMATS + " (default: ${DEFAULT-VALUE}).")
     private String from;
 
     @Option(names = "--from-beginning", description = "The default; accepted for compatibility with kafka-console-consumer.")
@@ -54,15 +54,15 @@ final class Consume implements Callable<Integer> {
     @Option(names = {"-p", "--partition"}, description = "Only this partition.")
     private Integer partition;
 
-    @Option(names = "--format", paramLabel = "TEXT", description = "Output format of a record: " + RecordText.SIGNS + ".")
+    @Option(names = "--format", paramLabel = "TEXT", description = "Output format of a record: " + RecordFormatter.PLACEHOLDERS + ".")
     private String format;
 
     @Option(names = "--key-as", paramLabel = "TYPE", defaultValue = "text", description = "How to deserialize keys: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
             + "converter uses the converter of the topic's connectors, such as Avro.")
-    private Form keyForm;
+    private SerdeType keyType;
 
     @Option(names = "--value-as", paramLabel = "TYPE", defaultValue = "text", description = "How to deserialize values; see --key-as.")
-    private Form valueForm;
+    private SerdeType valueType;
 
     @Mixin
     private KafkaTarget target;
@@ -72,7 +72,7 @@ final class Consume implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<String> topics = KafkaSpelling.names(spec.commandLine(), "topic", parameters, topicOptions);
+        List<String> topics = KafkaToolSyntax.names(spec.commandLine(), "topic", parameters, topicOptions);
         Position position = Groups.position(spec.commandLine(), from);
         if (count != null && count < 1 || last != null && last < 1) {
             throw new CommandLine.ParameterException(spec.commandLine(), "--count and --last must be at least 1");
@@ -92,24 +92,24 @@ final class Consume implements Callable<Integer> {
         if (output.isJson() && format != null) {
             throw new CommandLine.ParameterException(spec.commandLine(), "--json and --format are mutually exclusive");
         }
-        RecordText text;
+        RecordFormatter formatter;
         KeyFilter keys;
         try {
-            text = new RecordText(format, keyForm, valueForm, Terminal.showsOutput());
-            keys = new KeyFilter(key, keyForm, keyForm == Form.CONVERTER ? new TopicConverters(target.node(), true, false) : null);
-        } catch (IllegalArgumentException wrong) {
-            throw new CommandLine.ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+            formatter = new RecordFormatter(format, keyType, valueType, Terminal.isOutputTerminal());
+            keys = new KeyFilter(key, keyType, keyType == SerdeType.CONVERTER ? new TopicConverters(target.converterNode(), true, false) : null);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        boolean converted = keyForm == Form.CONVERTER || valueForm == Form.CONVERTER;
-        TopicConverters converters = converted ? new TopicConverters(target.node(), keyForm == Form.CONVERTER, valueForm == Form.CONVERTER) : null;
-        RecordLines lines = new RecordLines(text, output.isJson(), count == null ? Long.MAX_VALUE : count, converters);
+        boolean usesConverter = keyType == SerdeType.CONVERTER || valueType == SerdeType.CONVERTER;
+        TopicConverters converters = usesConverter ? new TopicConverters(target.converterNode(), keyType == SerdeType.CONVERTER, valueType == SerdeType.CONVERTER) : null;
+        RecordPrinter printer = new RecordPrinter(formatter, output.isJson(), count == null ? Long.MAX_VALUE : count, converters);
         Map<String, Object> settings = target.settings();
         if (isolation != null) {
             settings.put("isolation.level", isolation);
         }
-        try (Reader reader = new Reader(settings, topics, partition, keys, group, lines, follow)) {
+        try (RecordReader reader = new RecordReader(settings, topics, partition, keys, group, printer, follow)) {
             if (last != null) {
-                reader.last(last);
+                reader.printLast(last);
             } else {
                 reader.seek(position);
             }

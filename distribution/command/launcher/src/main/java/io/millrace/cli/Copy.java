@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 final class Copy {
 
     /** The exit code if the command ran but found a problem, as for {@code millrace status}. */
-    private static final int NOT_WELL = 3;
+    private static final int EXIT_PROBLEM_FOUND = 3;
     private static final long POLL_MS = 200;
 
     /** The options of {@code create} that become settings of the copy. */
@@ -82,34 +82,34 @@ final class Copy {
             @Parameters(paramLabel = "TARGET", description = "An existing database, in the same format.") String destination, @Mixin Settings settings,
             @Option(names = "--check", description = "Only check; exit code 3 if the copy could not be created.") boolean check, @Mixin RestTarget target,
             @Mixin Output output) throws IOException {
-        Map<?, ?> found = (Map<?, ?>) target.rest().sendJson("POST", "/copies", Map.of("name", name, "config", settings.toConfig(source, destination), "check_only", check));
-        List<?> problems = (List<?>) found.get("problems");
-        int tables = ((List<?>) found.get("tables")).size();
+        Map<?, ?> response = (Map<?, ?>) target.rest().sendJson("POST", "/copies", Map.of("name", name, "config", settings.toConfig(source, destination), "check_only", check));
+        List<?> problems = (List<?>) response.get("problems");
+        int tables = ((List<?>) response.get("tables")).size();
         if (output.isJson()) {
-            output.whole(found);
+            output.printJson(response);
         } else {
-            print("warning: ", found.get("warnings"));
+            print("warning: ", response.get("warnings"));
             print("problem: ", problems);
             System.out.println(!problems.isEmpty() ? "copy " + name + " cannot be created" : check ? tables + " table(s) can be copied; nothing was changed"
                     : "created copy " + name + " of " + tables + " table(s); millrace copy status " + name + " shows its progress");
         }
-        return problems.isEmpty() ? 0 : NOT_WELL;
+        return problems.isEmpty() ? 0 : EXIT_PROBLEM_FOUND;
     }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List the copies.")
     int list(@Mixin RestTarget target, @Mixin Output output) throws IOException {
-        return output.rows(maps(target.rest().get("/copies")), "name", "state", "healthy", "lag_seconds", "source", "target");
+        return output.printTable(maps(target.rest().get("/copies")), "name", "state", "healthy", "lag_seconds", "source", "target");
     }
 
     @Command(name = "status", mixinStandardHelpOptions = true, description = "Show each table's progress and any problems. Exits with code 3 if there are problems.")
     int status(@Parameters(paramLabel = "NAME") String name, @Mixin RestTarget target, @Mixin Output output) throws IOException {
         Map<?, ?> status = (Map<?, ?>) target.rest().get(path(name));
         if (output.isJson()) {
-            output.whole(status);
+            output.printJson(status);
         } else {
             printStatus(status);
         }
-        return Boolean.TRUE.equals(status.get("healthy")) ? 0 : NOT_WELL;
+        return Boolean.TRUE.equals(status.get("healthy")) ? 0 : EXIT_PROBLEM_FOUND;
     }
 
     @Command(name = "verify", mixinStandardHelpOptions = true,
@@ -119,7 +119,7 @@ final class Copy {
         Map<?, ?> result = run(target.rest(), name, repair ? "repair" : "verify");
         boolean equal = Boolean.TRUE.equals(result.get("equal"));
         printResult(result, output, equal ? "source and target are equal" : "source and target differ" + (repair ? "" : "; millrace copy verify " + name + " --repair copies these tables again"));
-        return equal ? 0 : NOT_WELL;
+        return equal ? 0 : EXIT_PROBLEM_FOUND;
     }
 
     @Command(name = "cutover", mixinStandardHelpOptions = true, description = {"Finish a migration after writes to the source have stopped: verify, set sequences, add foreign keys and drop the replication slot.",
@@ -128,7 +128,7 @@ final class Copy {
         Map<?, ?> result = run(target.rest(), name, "cutover");
         boolean done = Boolean.TRUE.equals(result.get("cut_over"));
         printResult(result, output, done ? "the target is ready for writes and no longer follows the source" : "source and target differ, so nothing was changed; the copy continues");
-        return done && ((List<?>) result.get("warnings")).isEmpty() ? 0 : NOT_WELL;
+        return done && ((List<?>) result.get("warnings")).isEmpty() ? 0 : EXIT_PROBLEM_FOUND;
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Stop a copy and remove its replication slot, publication and topic. The target tables are kept.")
@@ -137,8 +137,8 @@ final class Copy {
         if (!output.isJson()) {
             print("warning: ", result.get("warnings"));
         }
-        output.done("deleted copy " + name, result);
-        return ((List<?>) result.get("warnings")).isEmpty() ? 0 : NOT_WELL;
+        output.printResult("deleted copy " + name, result);
+        return ((List<?>) result.get("warnings")).isEmpty() ? 0 : EXIT_PROBLEM_FOUND;
     }
 
     private static Map<?, ?> run(Rest rest, String name, String operation) throws IOException, InterruptedException {
@@ -179,7 +179,7 @@ final class Copy {
 
     private static void printResult(Map<?, ?> result, Output output, String conclusion) {
         if (output.isJson()) {
-            output.whole(result);
+            output.printJson(result);
             return;
         }
         Table table = new Table("TABLE", "RESULT", "SOURCE ROWS", "TARGET ROWS", "MISSING", "EXTRA", "DIFFERENT");

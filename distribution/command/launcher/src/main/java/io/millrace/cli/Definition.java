@@ -20,42 +20,42 @@ import java.util.stream.Collectors;
  * @param fields the file's fields other than the settings
  * @param hasFile whether a file was given, so that the settings are complete rather than a set of changes
  */
-record Definition(List<String> words, Map<String, Object> fields, Map<String, String> settings, boolean hasFile) {
+record Definition(List<String> arguments, Map<String, Object> fields, Map<String, String> settings, boolean hasFile) {
 
     private static final String SETTINGS = "config";
 
     /** @param fieldNames the top-level fields that are not settings; a file may also be a flat map of settings */
-    static Definition of(List<String> typed, Set<String> known) throws IOException {
-        List<String> words = new ArrayList<>();
+    static Definition of(List<String> commandLine, Set<String> fieldNames) throws IOException {
+        List<String> arguments = new ArrayList<>();
         Map<String, Object> fields = new LinkedHashMap<>();
         Map<String, String> settings = new LinkedHashMap<>();
         boolean hasFile = false;
-        for (String word : typed) {
-            if (isFile(word)) {
+        for (String argument : commandLine) {
+            if (isFile(argument)) {
                 if (hasFile) {
-                    throw new IOException("only one file is allowed, and " + word + " is the second");
+                    throw new IOException("only one file is allowed, and " + argument + " is the second");
                 }
                 hasFile = true;
-                read(Path.of(word), known, fields, settings);
+                read(Path.of(argument), fieldNames, fields, settings);
             }
         }
-        for (String word : typed) {
-            int equals = word.indexOf('=');
+        for (String argument : commandLine) {
+            int equals = argument.indexOf('=');
             if (equals > 0) {
-                settings.put(word.substring(0, equals).strip(), word.substring(equals + 1));
-            } else if (!isFile(word)) {
-                words.add(word);
+                settings.put(argument.substring(0, equals).strip(), argument.substring(equals + 1));
+            } else if (!isFile(argument)) {
+                arguments.add(argument);
             }
         }
-        return new Definition(words, fields, settings, hasFile);
+        return new Definition(arguments, fields, settings, hasFile);
     }
 
-    private static boolean isFile(String word) {
-        String name = word.toLowerCase(Locale.ROOT);
-        return (name.endsWith(".json") || name.endsWith(".properties")) && (name.indexOf('=') < 0 || Files.exists(Path.of(word)));
+    private static boolean isFile(String argument) {
+        String name = argument.toLowerCase(Locale.ROOT);
+        return (name.endsWith(".json") || name.endsWith(".properties")) && (name.indexOf('=') < 0 || Files.exists(Path.of(argument)));
     }
 
-    private static void read(Path file, Set<String> known, Map<String, Object> fields, Map<String, String> settings) throws IOException {
+    private static void read(Path file, Set<String> fieldNames, Map<String, Object> fields, Map<String, String> settings) throws IOException {
         TextFile text;
         try {
             text = TextFile.read(file);
@@ -72,31 +72,31 @@ record Definition(List<String> words, Map<String, Object> fields, Map<String, St
             } else {
                 all.putAll(text.properties());
             }
-        } catch (IOException | IllegalArgumentException broken) {
-            throw new IOException(file + ": " + broken.getMessage(), broken);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
         }
         if (all.get(SETTINGS) instanceof Map<?, ?> inner) {
-            inner.forEach((key, value) -> settings.put(key.toString(), setting(value)));
+            inner.forEach((key, value) -> settings.put(key.toString(), toSettingValue(value)));
             all.remove(SETTINGS);
             fields.putAll(all);
         } else {
             all.forEach((key, value) -> {
-                if (known.contains(key)) {
+                if (fieldNames.contains(key)) {
                     fields.put(key, value);
                 } else {
-                    settings.put(key, setting(value));
+                    settings.put(key, toSettingValue(value));
                 }
             });
         }
     }
 
     /** Converts a JSON value to a setting's string value. A list becomes a comma-separated string. */
-    private static String setting(Object value) {
+    private static String toSettingValue(Object value) {
         return value == null ? null : value instanceof List<?> items ? items.stream().map(String::valueOf).collect(Collectors.joining(",")) : value.toString();
     }
 
     /** @return the positional argument at that index, or else the file's field; null if there is neither */
-    String word(int index, String field) {
-        return index < words.size() ? words.get(index) : fields.get(field) == null ? null : fields.get(field).toString();
+    String argument(int index, String field) {
+        return index < arguments.size() ? arguments.get(index) : fields.get(field) == null ? null : fields.get(field).toString();
     }
 }

@@ -37,7 +37,7 @@ final class Groups implements Runnable {
 
     private static final Comparator<TopicPartition> ORDER = Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition);
 
-    private static final String SAME = "Alternative to the positional parameter.";
+    private static final String PARAMETER_ALTERNATIVE = "Alternative to the positional parameter.";
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -50,11 +50,11 @@ final class Groups implements Runnable {
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List consumer groups. LAG is the total over all partitions of the group.")
     int list(@Mixin KafkaTarget target, @Mixin Output output) throws IOException, InterruptedException {
         try (Admin admin = target.admin()) {
-            List<String> names = names(admin);
-            Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = names.isEmpty() ? Map.of() : Answers.of(admin.listConsumerGroupOffsets(
+            List<String> names = groupIds(admin);
+            Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = names.isEmpty() ? Map.of() : KafkaResults.await(admin.listConsumerGroupOffsets(
                     names.stream().collect(Collectors.toMap(Function.identity(), _ -> new ListConsumerGroupOffsetsSpec()))).all());
-            Map<TopicPartition, Long> ends = ends(admin, committed.values().stream().flatMap(offsets -> offsets.keySet().stream()).distinct().toList());
-            Map<String, ConsumerGroupDescription> groups = Answers.of(admin.describeConsumerGroups(names).all());
+            Map<TopicPartition, Long> ends = endOffsets(admin, committed.values().stream().flatMap(offsets -> offsets.keySet().stream()).distinct().toList());
+            Map<String, ConsumerGroupDescription> groups = KafkaResults.await(admin.describeConsumerGroups(names).all());
             List<Map<String, Object>> rows = new ArrayList<>();
             for (String name : names) {
                 ConsumerGroupDescription group = groups.get(name);
@@ -66,85 +66,85 @@ final class Groups implements Runnable {
                 rows.add(row("name", name, "state", group.groupState().toString(), "members", group.members().size(),
                         "topics", new TreeSet<>(offsets.keySet().stream().map(TopicPartition::topic).toList()), "lag", lag));
             }
-            return output.rows(rows, "name", "state", "members", "lag");
+            return output.printTable(rows, "name", "state", "members", "lag");
         }
     }
 
     /** Lists consumer groups only. Groups with other protocols, such as those of Connect workers, have no offsets. */
-    private static List<String> names(Admin admin) throws IOException, InterruptedException {
-        return Answers.of(admin.listGroups().all()).stream().filter(group -> group.protocol().isEmpty() || group.protocol().equals("consumer"))
+    private static List<String> groupIds(Admin admin) throws IOException, InterruptedException {
+        return KafkaResults.await(admin.listGroups().all()).stream().filter(group -> group.protocol().isEmpty() || group.protocol().equals("consumer"))
                 .map(GroupListing::groupId).sorted().toList();
     }
 
     /** Returns the end offsets of those partitions that still exist and have a leader. */
-    private static Map<TopicPartition, Long> ends(Admin admin, Collection<TopicPartition> partitions) throws IOException, InterruptedException {
-        Collection<String> known = Answers.of(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
-        Collection<String> topics = partitions.stream().map(TopicPartition::topic).distinct().filter(known::contains).toList();
-        Collection<TopicPartition> led = Answers.of(admin.describeTopics(topics).allTopicNames()).values().stream()
-                .flatMap(topic -> Offsets.led(topic).stream()).filter(partitions::contains).toList();
-        return Offsets.of(admin).end(led);
+    private static Map<TopicPartition, Long> endOffsets(Admin admin, Collection<TopicPartition> partitions) throws IOException, InterruptedException {
+        Collection<String> existing = KafkaResults.await(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+        Collection<String> topics = partitions.stream().map(TopicPartition::topic).distinct().filter(existing::contains).toList();
+        Collection<TopicPartition> online = KafkaResults.await(admin.describeTopics(topics).allTopicNames()).values().stream()
+                .flatMap(topic -> Offsets.onlinePartitions(topic).stream()).filter(partitions::contains).toList();
+        return Offsets.of(admin).end(online);
     }
 
     @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show a group's committed offset, lag and consumer for each partition.")
     int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..1") String parameter,
-            @Option(names = "--group", paramLabel = "GROUP", description = SAME) String option) throws IOException, InterruptedException {
-        String name = KafkaSpelling.name(spec.subcommands().get("describe"), "group", parameter, option);
+            @Option(names = "--group", paramLabel = "GROUP", description = PARAMETER_ALTERNATIVE) String option) throws IOException, InterruptedException {
+        String name = KafkaToolSyntax.name(spec.subcommands().get("describe"), "group", parameter, option);
         try (Admin admin = target.admin()) {
-            ConsumerGroupDescription group = existing(admin, name);
+            ConsumerGroupDescription group = describeExisting(admin, name);
             Map<TopicPartition, OffsetAndMetadata> committed = new TreeMap<>(ORDER);
-            committed.putAll(Answers.of(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata()));
-            Map<TopicPartition, MemberDescription> readers = new HashMap<>();
-            group.members().forEach(member -> member.assignment().topicPartitions().forEach(partition -> readers.put(partition, member)));
-            readers.keySet().forEach(partition -> committed.putIfAbsent(partition, null));
-            Map<TopicPartition, Long> ends = ends(admin, committed.keySet());
+            committed.putAll(KafkaResults.await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata()));
+            Map<TopicPartition, MemberDescription> owners = new HashMap<>();
+            group.members().forEach(member -> member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member)));
+            owners.keySet().forEach(partition -> committed.putIfAbsent(partition, null));
+            Map<TopicPartition, Long> ends = endOffsets(admin, committed.keySet());
             List<Map<String, Object>> rows = new ArrayList<>();
             committed.forEach((partition, offset) -> {
                 Long end = ends.get(partition);
-                MemberDescription reader = readers.get(partition);
+                MemberDescription owner = owners.get(partition);
                 rows.add(row("topic", partition.topic(), "partition", partition.partition(), "offset", offset == null ? null : offset.offset(), "end", end,
-                        "lag", end == null || offset == null ? null : Math.max(0, end - offset.offset()), "client", reader == null ? null : reader.clientId(),
-                        "host", reader == null ? null : reader.host().replaceFirst("^/", "")));
+                        "lag", end == null || offset == null ? null : Math.max(0, end - offset.offset()), "client", owner == null ? null : owner.clientId(),
+                        "host", owner == null ? null : owner.host().replaceFirst("^/", "")));
             });
             if (output.isJson()) {
-                return output.whole(row("name", name, "state", group.groupState().toString(), "members", group.members().size(), "partitions", rows));
+                return output.printJson(row("name", name, "state", group.groupState().toString(), "members", group.members().size(), "partitions", rows));
             }
             System.out.println(name + ": " + group.groupState() + ", members: " + group.members().size());
-            return output.rows(rows, Map.of("offset", "CURRENT OFFSET", "end", "END OFFSET", "client", "CLIENT ID"), "topic", "partition", "offset", "end", "lag", "client", "host");
+            return output.printTable(rows, Map.of("offset", "CURRENT OFFSET", "end", "END OFFSET", "client", "CLIENT ID"), "topic", "partition", "offset", "end", "lag", "client", "host");
         }
     }
 
     @Command(name = "reset", mixinStandardHelpOptions = true,
             description = "Reset a group's offsets. The group must have no active members. A group that does not exist is created with offsets for the given topics.")
     int reset(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..1") String parameter,
-            @Option(names = "--group", paramLabel = "GROUP", description = SAME) String option, @Mixin ResetTarget to,
+            @Option(names = "--group", paramLabel = "GROUP", description = PARAMETER_ALTERNATIVE) String option, @Mixin ResetTarget to,
             @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic, or some of its partitions, as in orders:0,2 (default: all partitions with committed offsets). Repeatable.")
             List<String> topics,
             @Option(names = "--all-topics", hidden = true) boolean allTopics) throws IOException, InterruptedException {
         CommandLine line = spec.subcommands().get("reset");
-        String name = KafkaSpelling.name(line, "group", parameter, option);
+        String name = KafkaToolSyntax.name(line, "group", parameter, option);
         if (allTopics && topics != null) {
             throw new CommandLine.ParameterException(line, "--all-topics and --topic are mutually exclusive");
         }
         Position position = to.position(line);
-        boolean dry = to.isDryRun();
+        boolean dryRun = to.isDryRun();
         try (Admin admin = target.admin()) {
-            int members = members(admin, name);
-            if (members > 0 && !dry) {
+            int members = memberCount(admin, name);
+            if (members > 0 && !dryRun) {
                 throw new IOException("group " + name + " has " + members + (members == 1 ? " active member; stop it" : " active members; stop them") + " first");
             }
-            Map<TopicPartition, OffsetAndMetadata> committed = Answers.of(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata());
+            Map<TopicPartition, OffsetAndMetadata> committed = KafkaResults.await(admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata());
             if (topics == null && committed.isEmpty()) {
-                throw names(admin).contains(name) ? new IOException("group " + name + " has no committed offsets; specify the topics with --topic")
-                        : Answers.absent("group", name, names(admin));
+                throw groupIds(admin).contains(name) ? new IOException("group " + name + " has no committed offsets; specify the topics with --topic")
+                        : KafkaResults.notFound("group", name, groupIds(admin));
             }
             Collection<TopicPartition> partitions = new TreeSet<>(ORDER);
             partitions.addAll(topics == null ? committed.keySet() : partitions(admin, topics));
             Map<TopicPartition, Long> offsets = Offsets.of(admin).at(position, partitions);
             ResetTarget.check(position, offsets, Offsets.of(admin).end(partitions), Instant.now()).forEach(warning -> System.err.println("warning: " + warning));
-            if (!dry) {
+            if (!dryRun) {
                 Map<TopicPartition, OffsetAndMetadata> changed = new HashMap<>();
                 offsets.forEach((partition, offset) -> changed.put(partition, new OffsetAndMetadata(offset)));
-                Answers.of(admin.alterConsumerGroupOffsets(name, changed).all());
+                KafkaResults.await(admin.alterConsumerGroupOffsets(name, changed).all());
             }
             List<Map<String, Object>> rows = new ArrayList<>();
             for (TopicPartition partition : partitions) {
@@ -155,22 +155,22 @@ final class Groups implements Runnable {
             if (to.awaitsExecute()) {
                 System.err.println("nothing was changed; as with kafka-consumer-groups, add --execute");
             }
-            return output.rows(rows, Map.of("before", "OLD OFFSET", "offset", "NEW OFFSET"), "topic", "partition", "before", "offset");
+            return output.printTable(rows, Map.of("before", "OLD OFFSET", "offset", "NEW OFFSET"), "topic", "partition", "before", "offset");
         }
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete groups and their committed offsets.")
     int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "GROUP", arity = "0..*") List<String> parameters,
-            @Option(names = "--group", paramLabel = "GROUP", description = SAME) List<String> options) throws IOException, InterruptedException {
-        List<String> names = KafkaSpelling.names(spec.subcommands().get("delete"), "group", parameters, options);
+            @Option(names = "--group", paramLabel = "GROUP", description = PARAMETER_ALTERNATIVE) List<String> options) throws IOException, InterruptedException {
+        List<String> names = KafkaToolSyntax.names(spec.subcommands().get("delete"), "group", parameters, options);
         try (Admin admin = target.admin()) {
             for (String name : names) {
                 try {
-                    Answers.of(admin.deleteConsumerGroups(List.of(name)).all());
-                } catch (IOException failed) {
-                    throw Answers.isNoGroup(failed) ? Answers.absent("group", name, names(admin)) : failed;
+                    KafkaResults.await(admin.deleteConsumerGroups(List.of(name)).all());
+                } catch (IOException e) {
+                    throw KafkaResults.isGroupNotFound(e) ? KafkaResults.notFound("group", name, groupIds(admin)) : e;
                 }
-                output.done("deleted " + name, row("name", name, "deleted", true));
+                output.printResult("deleted " + name, row("name", name, "deleted", true));
             }
         }
         return 0;
@@ -179,8 +179,8 @@ final class Groups implements Runnable {
     static Position position(CommandLine line, String text) {
         try {
             return Position.parse(text, Clock.system(ZoneId.systemDefault()));
-        } catch (IllegalArgumentException wrong) {
-            throw new CommandLine.ParameterException(line, wrong.getMessage(), wrong);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.ParameterException(line, e.getMessage(), e);
         }
     }
 
@@ -188,35 +188,35 @@ final class Groups implements Runnable {
         List<TopicPartition> partitions = new ArrayList<>();
         for (String topic : topics) {
             String[] parts = topic.split(":", 2);
-            Collection<TopicPartition> led = Offsets.led(Topics.existing(admin, parts[0]));
+            Collection<TopicPartition> online = Offsets.onlinePartitions(Topics.describeExisting(admin, parts[0]));
             if (parts.length == 1) {
-                partitions.addAll(led);
+                partitions.addAll(online);
                 continue;
             }
             for (String number : parts[1].split(",", -1)) {
-                partitions.add(led.stream().filter(partition -> Integer.toString(partition.partition()).equals(number.strip())).findFirst()
+                partitions.add(online.stream().filter(partition -> Integer.toString(partition.partition()).equals(number.strip())).findFirst()
                         .orElseThrow(() -> new IOException("topic " + parts[0] + " has no partition '" + number + "' with a leader; 'millrace topic describe " + parts[0] + "' shows its partitions")));
             }
         }
         return partitions;
     }
 
-    private static ConsumerGroupDescription existing(Admin admin, String name) throws IOException, InterruptedException {
+    private static ConsumerGroupDescription describeExisting(Admin admin, String name) throws IOException, InterruptedException {
         try {
-            return Answers.of(admin.describeConsumerGroups(List.of(name)).all()).get(name);
-        } catch (IOException failed) {
-            throw Answers.isNoGroup(failed) ? Answers.absent("group", name, names(admin)) : failed;
+            return KafkaResults.await(admin.describeConsumerGroups(List.of(name)).all()).get(name);
+        } catch (IOException e) {
+            throw KafkaResults.isGroupNotFound(e) ? KafkaResults.notFound("group", name, groupIds(admin)) : e;
         }
     }
 
-    private static int members(Admin admin, String name) throws IOException, InterruptedException {
+    private static int memberCount(Admin admin, String name) throws IOException, InterruptedException {
         try {
-            return Answers.of(admin.describeConsumerGroups(List.of(name)).all()).get(name).members().size();
-        } catch (IOException failed) {
-            if (Answers.isNoGroup(failed)) {
+            return KafkaResults.await(admin.describeConsumerGroups(List.of(name)).all()).get(name).members().size();
+        } catch (IOException e) {
+            if (KafkaResults.isGroupNotFound(e)) {
                 return 0;
             }
-            throw failed;
+            throw e;
         }
     }
 }

@@ -32,21 +32,21 @@ final class Jobs implements Runnable {
     int list(@Mixin RestTarget target, @Mixin Output output) throws IOException {
         List<Map<?, ?>> jobs = new ArrayList<>();
         ((List<?>) target.rest().get("/jobs")).forEach(job -> jobs.add((Map<?, ?>) job));
-        return output.rows(jobs, NAME, CLASS, "state", "records_per_second", "lag", "detail");
+        return output.printTable(jobs, NAME, CLASS, "state", "records_per_second", "lag", "detail");
     }
 
     @Command(name = "create", mixinStandardHelpOptions = true, description = "Create and start a job from a class in an installed plugin.")
     int create(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "ARG", arity = "1..*",
             description = "The job's name, its class and settings as KEY=VALUE, or a .json file with these.") List<String> words) throws IOException {
         Definition definition = Definition.of(words, Set.of(NAME, CLASS));
-        String name = definition.word(0, NAME);
-        String type = definition.word(1, CLASS);
-        if (name == null || type == null || definition.words().size() > 2) {
+        String name = definition.argument(0, NAME);
+        String type = definition.argument(1, CLASS);
+        if (name == null || type == null || definition.arguments().size() > 2) {
             throw new CommandLine.ParameterException(spec.commandLine(), "specify the job's name and class, such as: job create wordcount WordCount");
         }
         Map<?, ?> job = (Map<?, ?>) target.rest().sendJson("POST", "/jobs", row(NAME, name, CLASS, type, "config", definition.settings()));
         Object detail = job.get("detail");
-        return output.done("created " + name + ", " + job.get("state") + (detail == null || detail.toString().isEmpty() ? "" : ": " + detail), job);
+        return output.printResult("created " + name + ", " + job.get("state") + (detail == null || detail.toString().isEmpty() ? "" : ": " + detail), job);
     }
 
     @Command(name = "plan", mixinStandardHelpOptions = true, description = "Show a job's topology: its topics, processors and state stores.")
@@ -54,7 +54,7 @@ final class Jobs implements Runnable {
             @Option(names = "--mermaid", description = "Print a Mermaid diagram.") boolean drawn) throws IOException {
         Object plan = target.rest().get("/jobs/" + Rest.encode(name) + "/plan" + (drawn ? "?format=mermaid" : ""));
         if (output.isJson()) {
-            return output.whole(row(NAME, name, "plan", plan));
+            return output.printJson(row(NAME, name, "plan", plan));
         }
         System.out.print(plan);
         return 0;
@@ -65,7 +65,7 @@ final class Jobs implements Runnable {
             @Parameters(index = "1", paramLabel = "STORE") String store, @Parameters(index = "2", paramLabel = "KEY") String key) throws IOException {
         Map<?, ?> answer = (Map<?, ?>) target.rest().get("/jobs/" + Rest.encode(name) + "/stores/" + Rest.encode(store) + "?key=" + Rest.encode(key));
         if (output.isJson()) {
-            return output.whole(answer);
+            return output.printJson(answer);
         }
         Object value = answer.get("value");
         System.out.println(value instanceof Map || value instanceof List ? Json.line(value) : value);
@@ -75,12 +75,12 @@ final class Jobs implements Runnable {
     @Command(name = "restart", mixinStandardHelpOptions = true, description = "Restart a job.")
     int restart(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name) throws IOException {
         target.rest().send("POST", "/jobs/" + Rest.encode(name) + "/restart", null);
-        return output.done("restarting " + name, row(NAME, name, "restarting", true));
+        return output.printResult("restarting " + name, row(NAME, name, "restarting", true));
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a job.")
     int delete(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name) throws IOException {
         target.rest().send("DELETE", "/jobs/" + Rest.encode(name), null);
-        return output.done("deleted " + name, row(NAME, name, "deleted", true));
+        return output.printResult("deleted " + name, row(NAME, name, "deleted", true));
     }
 }

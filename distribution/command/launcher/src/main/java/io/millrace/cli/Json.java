@@ -35,8 +35,8 @@ final class Json {
                 throw new IOException("not valid JSON at line " + json.currentTokenLocation().getLineNr() + ": unexpected content after the first value");
             }
             return value;
-        } catch (JsonProcessingException broken) {
-            throw new IOException("not valid JSON at line " + broken.getLocation().getLineNr() + ": " + broken.getOriginalMessage().lines().findFirst().orElse(""), broken);
+        } catch (JsonProcessingException e) {
+            throw new IOException("not valid JSON at line " + e.getLocation().getLineNr() + ": " + e.getOriginalMessage().lines().findFirst().orElse(""), e);
         }
     }
 
@@ -74,23 +74,23 @@ final class Json {
 
     /** Formats the value on one line. */
     static String line(Object value) {
-        return text(value, false);
+        return format(value, false);
     }
 
     /** Pretty-prints the value. */
     static String indented(Object value) {
-        return text(value, true);
+        return format(value, true);
     }
 
-    private static String text(Object value, boolean indented) {
+    private static String format(Object value, boolean indented) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(text)) {
             if (indented) {
                 json.useDefaultPrettyPrinter();
             }
             write(json, value);
-        } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
         }
         return text.toString();
     }
@@ -115,7 +115,7 @@ final class Json {
             case Double number -> json.writeNumber(number);
             case Float number -> json.writeNumber(number);
             case Number number -> json.writeNumber(number.toString());
-            case Boolean truth -> json.writeBoolean(truth);
+            case Boolean bool -> json.writeBoolean(bool);
             case null -> json.writeNull();
             default -> json.writeString(value.toString());
         }

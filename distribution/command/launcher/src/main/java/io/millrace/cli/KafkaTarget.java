@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
 final class KafkaTarget {
 
     static final String CLIENT_ID = "millrace-cli";
-    private static final int PORT = 9092;
-    private static final String HERE = "localhost";
-    private static final String ANSWER_MILLIS = "15000";
+    private static final int DEFAULT_PORT = 9092;
+    private static final String LOCALHOST = "localhost";
+    private static final String REQUEST_TIMEOUT_MS = "15000";
     private static final String PROTOCOL = CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
     private static final String SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
 
@@ -40,11 +40,11 @@ final class KafkaTarget {
     private Path config;
 
     /** Whether the node is used for its converters. The Kafka cluster may then be another one than the node's. */
-    private boolean lendsConverters;
+    private boolean usesNodeConverters;
     /** Null until it is fetched. */
     private NodeCluster cluster;
     /** Whether the address came from the user rather than from a node. */
-    private boolean isBrokerNamed;
+    private boolean isBrokerSpecified;
 
     Admin admin() throws IOException {
         return admin(settings());
@@ -53,8 +53,8 @@ final class KafkaTarget {
     static Admin admin(Map<String, Object> settings) throws IOException {
         try {
             return Admin.create(settings);
-        } catch (KafkaException wrong) {
-            throw Answers.told(wrong);
+        } catch (KafkaException e) {
+            throw KafkaResults.toIOException(e);
         }
     }
 
@@ -63,16 +63,16 @@ final class KafkaTarget {
      *
      * @throws IOException if only a broker is specified, or no node is running
      */
-    Rest node() throws IOException {
+    Rest converterNode() throws IOException {
         if (bootstrap != null && !node.isNamed()) {
             throw new IOException("converters require a running Millrace node; pass --url instead of or in addition to --bootstrap");
         }
-        lendsConverters = true;
+        usesNodeConverters = true;
         return node.rest();
     }
 
     /** Returns the node for commands that use both REST and the Kafka protocol on the same cluster. */
-    Rest ownNode() throws IOException {
+    Rest node() throws IOException {
         if (bootstrap != null && !node.isNamed()) {
             throw new IOException("this command requires a running Millrace node; pass --url instead of or in addition to --bootstrap");
         }
@@ -80,7 +80,7 @@ final class KafkaTarget {
     }
 
     /** Returns an admin client for the node's cluster, ignoring bootstrap servers in the client settings file. */
-    Admin ownAdmin() throws IOException {
+    Admin nodeAdmin() throws IOException {
         return admin(settings(false));
     }
 
@@ -89,8 +89,8 @@ final class KafkaTarget {
      * internal. Must be called after {@link #settings}.
      */
     Set<String> unmarkedInternalTopics() throws IOException {
-        NodeCluster known = cluster != null || isBrokerNamed || node.url().isPresent() ? cluster : localCluster();
-        return known == null ? Set.of() : known.unmarkedInternalTopics(node.rest());
+        NodeCluster nodeCluster = cluster != null || isBrokerSpecified || node.url().isPresent() ? cluster : localCluster();
+        return nodeCluster == null ? Set.of() : nodeCluster.unmarkedInternalTopics(node.rest());
     }
 
     /** @return null if no node runs on this host, or this OS user has no access to its REST API */
@@ -116,41 +116,41 @@ final class KafkaTarget {
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         Map<String, Object> settings = new HashMap<>(Map.of("client.id", CLIENT_ID, "metric.reporters", "", "enable.metrics.push", "false",
-                "default.api.timeout.ms", ANSWER_MILLIS, "request.timeout.ms", ANSWER_MILLIS));
-        Map<String, String> given = config != null ? file(config) : node.namesUser() ? Map.of() : administrator();
-        String named = bootstrap != null ? bootstrap : node.isNamed() || !mayUseConfiguredServers ? null : given.get(SERVERS);
-        isBrokerNamed = named != null;
-        if (node.url().isPresent() && (named == null || node.isNamed() && !lendsConverters)) {
+                "default.api.timeout.ms", REQUEST_TIMEOUT_MS, "request.timeout.ms", REQUEST_TIMEOUT_MS));
+        Map<String, String> configured = config != null ? readProperties(config) : node.namesUser() ? Map.of() : adminSettings();
+        String specifiedServers = bootstrap != null ? bootstrap : node.isNamed() || !mayUseConfiguredServers ? null : configured.get(SERVERS);
+        isBrokerSpecified = specifiedServers != null;
+        if (node.url().isPresent() && (specifiedServers == null || node.isNamed() && !usesNodeConverters)) {
             cluster = NodeCluster.of(node.rest());
         }
-        List<Address> servers = named != null ? addresses(named, null) : ofNode();
-        Address first = servers.stream().filter(Address::answers).findFirst().orElseThrow(() -> unreachable(servers));
-        if (!given.containsKey(PROTOCOL)) {
-            settings.putAll(login(first));
+        List<Address> servers = specifiedServers != null ? addresses(specifiedServers, null) : nodeAddresses();
+        Address first = servers.stream().filter(Address::isReachable).findFirst().orElseThrow(() -> unreachable(servers));
+        if (!configured.containsKey(PROTOCOL)) {
+            settings.putAll(securitySettings(first));
         }
-        settings.putAll(given);
-        settings.put(SERVERS, told(servers));
+        settings.putAll(configured);
+        settings.put(SERVERS, join(servers));
         if (cluster != null) {
-            ClusterIdentity.require(cluster.id(), node.url().orElseThrow(), settings);
-        } else if (isBrokerNamed && settings.getOrDefault(PROTOCOL, "PLAINTEXT").equals("PLAINTEXT")) {
-            ClusterIdentity.requireOne(first);
+            ClusterIdentity.requireClusterId(cluster.id(), node.url().orElseThrow(), settings);
+        } else if (isBrokerSpecified && settings.getOrDefault(PROTOCOL, "PLAINTEXT").equals("PLAINTEXT")) {
+            ClusterIdentity.requireSameCluster(first);
         }
         return settings;
     }
 
     /** Credentials from environment variables are for Millrace nodes only, never for a broker given by its address. */
-    private Map<String, String> login(Address server) throws IOException {
-        boolean isByUrl = node.url().isPresent() && (!isBrokerNamed || node.isNamed());
-        KafkaLogin login = node.kafkaLogin(isByUrl || !isBrokerNamed && node.target().find().isEmpty());
+    private Map<String, String> securitySettings(Address server) throws IOException {
+        boolean isByUrl = node.url().isPresent() && (!isBrokerSpecified || node.isNamed());
+        KafkaCredentials credentials = node.kafkaLogin(isByUrl || !isBrokerSpecified && node.target().find().isEmpty());
         // An external Kafka has its own users, and must not be sent the password of the REST API.
-        if (!login.isGiven() || cluster != null && cluster.isExternal()) {
+        if (!credentials.isSpecified() || cluster != null && cluster.isExternal()) {
             return Map.of();
         }
-        boolean expectsTls = !isByUrl || login.authority() != null || node.url().orElseThrow().startsWith("https://");
-        KafkaLogin.Listener listener = login.probe(server, expectsTls);
-        Map<String, String> settings = login.settings(listener);
-        if (!listener.isEncrypted() && login.authority() != null) {
-            if (isBrokerNamed && !isByUrl) {
+        boolean expectsTls = !isByUrl || credentials.caFile() != null || node.url().orElseThrow().startsWith("https://");
+        KafkaCredentials.Listener listener = credentials.probe(server, expectsTls);
+        Map<String, String> settings = credentials.settings(listener);
+        if (!listener.isEncrypted() && credentials.caFile() != null) {
+            if (isBrokerSpecified && !isByUrl) {
                 throw new IOException(server + " is not encrypted, but --ca is given; remove --ca, or use the cluster's TLS listener");
             }
             System.err.println("warning: the Kafka listener " + server + " is not encrypted and requires no authentication; --user and --ca apply to REST only");
@@ -159,9 +159,9 @@ final class KafkaTarget {
     }
 
     /** Returns the admin client settings that {@code millrace secure} wrote, if the local node is secured. */
-    private Map<String, String> administrator() throws IOException {
+    private Map<String, String> adminSettings() throws IOException {
         Optional<Instance> started = bootstrap != null || node.url().isPresent() ? Optional.empty() : node.target().find();
-        if (started.isEmpty() || !RestLogin.isNeededOn(node.target().data())) {
+        if (started.isEmpty() || !RestCredentials.isRequired(node.target().data())) {
             return Map.of();
         }
         Path file = started.get().etc().orElseGet(() -> Distribution.home().resolve("etc")).resolve(Secure.CLIENT_FILE);
@@ -173,47 +173,47 @@ final class KafkaTarget {
             }
             throw new IOException("the node in " + node.target().data() + " requires authentication; pass --client-config with a properties file like the one that 'millrace secure' creates");
         }
-        return file(file);
+        return readProperties(file);
     }
 
-    private static Map<String, String> file(Path config) throws IOException {
+    private static Map<String, String> readProperties(Path config) throws IOException {
         try {
             return TextFile.read(config).properties();
         } catch (NoSuchFileException _) {
             throw new IOException("file " + config + " (--client-config) does not exist");
-        } catch (IllegalArgumentException broken) {
-            throw new IOException(config + ": " + broken.getMessage(), broken);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(config + ": " + e.getMessage(), e);
         }
     }
 
-    private List<Address> ofNode() throws IOException {
+    private List<Address> nodeAddresses() throws IOException {
         Optional<String> url = node.url();
         if (url.isPresent()) {
-            return addresses(cluster.bootstrap(), Address.parse(url.get(), PORT).host());
+            return addresses(cluster.bootstrap(), Address.parse(url.get(), DEFAULT_PORT).host());
         }
         Optional<Instance> started = node.target().find();
-        return started.isPresent() ? addresses(started.get().listen(), HERE) : List.of(new Address(HERE, PORT));
+        return started.isPresent() ? addresses(started.get().listen(), LOCALHOST) : List.of(new Address(LOCALHOST, DEFAULT_PORT));
     }
 
     /** @param host replaces a wildcard address; null to keep it */
     private static List<Address> addresses(String list, String host) throws IOException {
         List<Address> addresses = new ArrayList<>();
-        for (String each : list.split(",")) {
-            Address address = Address.parse(each, PORT);
-            addresses.add(host == null ? address : address.reachedAs(host));
+        for (String entry : list.split(",")) {
+            Address address = Address.parse(entry, DEFAULT_PORT);
+            addresses.add(host == null ? address : address.replaceWildcard(host));
         }
         return addresses;
     }
 
     /** Fails early, because a Kafka client would retry these addresses forever. */
     private IOException unreachable(List<Address> servers) {
-        String advice = isBrokerNamed ? "; check that a broker is running at this address"
+        String advice = isBrokerSpecified ? "; check that a broker is running at this address"
                 : cluster != null ? ", the Kafka address of " + node.url().orElseThrow() + "; " + ClusterIdentity.ADVICE
                 : "; start Millrace with 'millrace start --background', or specify a cluster with --bootstrap";
-        return new IOException("cannot connect to " + told(servers) + advice);
+        return new IOException("cannot connect to " + join(servers) + advice);
     }
 
-    private static String told(List<Address> servers) {
+    private static String join(List<Address> servers) {
         return String.join(",", servers.stream().map(Address::toString).toList());
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine.HelpCommand;
 @Command(name = "millrace", sortOptions = false, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND",
         description = "Event streaming in one process: broker, connectors and stream jobs.",
         subcommands = {Start.class, Stop.class, Status.class, Topics.class, Produce.class, Consume.class, Groups.class, Connectors.class, Jobs.class, Plugins.class, Users.class,
-            Acls.class, Secure.class, ClusterCommand.class, Capture.class, Copy.class, Demo.class, Completion.class, Version.class, Rehearsal.class, HelpCommand.class})
+            Acls.class, Secure.class, ClusterCommand.class, Capture.class, Copy.class, Demo.class, Completion.class, Version.class, AotTrainingRun.class, HelpCommand.class})
 public final class Main implements Runnable {
 
     private static final int WRONG_USAGE = 2;
@@ -31,7 +31,7 @@ public final class Main implements Runnable {
     }
 
     static int run(String... typed) {
-        Start plain = PlainStart.of(typed);
+        Start plain = FastStartParser.parse(typed);
         if (plain != null) {
             try {
                 return plain.call();
@@ -40,7 +40,7 @@ public final class Main implements Runnable {
                 return 1;
             }
         }
-        String[] arguments = KafkaSpelling.withSubcommand(typed);
+        String[] arguments = KafkaToolSyntax.withSubcommand(typed);
         CommandLine line = one(arguments);
         boolean isOne = line != null;
         return tellingVersion(isOne ? line : new CommandLine(new Main()))

@@ -20,9 +20,9 @@ record NodeCluster(String id, String bootstrap, boolean isExternal) {
             if (node.get("/status/kafka") instanceof Map<?, ?> kafka && kafka.get("cluster_id") instanceof String id && kafka.get("bootstrap") instanceof String bootstrap) {
                 return new NodeCluster(id, bootstrap, Boolean.TRUE.equals(kafka.get("external")));
             }
-        } catch (Rest.Refusal refusal) {
-            if (refusal.status() != 404 && refusal.status() != 403) {
-                throw refusal;
+        } catch (Rest.Refusal e) {
+            if (e.status() != 404 && e.status() != 403) {
+                throw e;
             }
         }
         // Earlier releases need two requests, and the Describe permission on the cluster.

@@ -26,7 +26,7 @@ interface Offsets {
     Map<TopicPartition, Long> end(Collection<TopicPartition> partitions) throws IOException, InterruptedException;
 
     /** @return a negative offset, or no entry, for a partition without a record at or after that time */
-    Map<TopicPartition, Long> since(Instant time, Collection<TopicPartition> partitions) throws IOException, InterruptedException;
+    Map<TopicPartition, Long> forTimestamp(Instant time, Collection<TopicPartition> partitions) throws IOException, InterruptedException;
 
     /** Resolves a position to offsets, clamped to each partition's start and end offset. */
     default Map<TopicPartition, Long> at(Position position, Collection<TopicPartition> partitions) throws IOException, InterruptedException {
@@ -42,7 +42,7 @@ interface Offsets {
             }
             case Position.Time(Instant time) -> {
                 Map<TopicPartition, Long> found = new HashMap<>(ends);
-                since(time, partitions).forEach((partition, offset) -> found.computeIfPresent(partition, (_, end) -> offset < 0 ? end : offset));
+                forTimestamp(time, partitions).forEach((partition, offset) -> found.computeIfPresent(partition, (_, end) -> offset < 0 ? end : offset));
                 yield found;
             }
         };
@@ -61,17 +61,17 @@ interface Offsets {
             }
 
             @Override
-            public Map<TopicPartition, Long> since(Instant time, Collection<TopicPartition> partitions) throws IOException, InterruptedException {
+            public Map<TopicPartition, Long> forTimestamp(Instant time, Collection<TopicPartition> partitions) throws IOException, InterruptedException {
                 return ask(partitions, OffsetSpec.forTimestamp(time.toEpochMilli()));
             }
 
-            private Map<TopicPartition, Long> ask(Collection<TopicPartition> partitions, OffsetSpec which) throws IOException, InterruptedException {
+            private Map<TopicPartition, Long> ask(Collection<TopicPartition> partitions, OffsetSpec spec) throws IOException, InterruptedException {
                 if (partitions.isEmpty()) {
                     return Map.of();
                 }
-                Map<TopicPartition, ListOffsetsResultInfo> answer =
-                        Answers.of(admin.listOffsets(partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> which))).all());
-                return answer.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, found -> found.getValue().offset()));
+                Map<TopicPartition, ListOffsetsResultInfo> response =
+                        KafkaResults.await(admin.listOffsets(partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> spec))).all());
+                return response.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, found -> found.getValue().offset()));
             }
         };
     }
@@ -90,25 +90,25 @@ interface Offsets {
             }
 
             @Override
-            public Map<TopicPartition, Long> since(Instant time, Collection<TopicPartition> partitions) throws IOException {
+            public Map<TopicPartition, Long> forTimestamp(Instant time, Collection<TopicPartition> partitions) throws IOException {
                 Map<TopicPartition, Long> found = new HashMap<>();
                 ask(() -> consumer.offsetsForTimes(partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> time.toEpochMilli()))))
                         .forEach((partition, offset) -> found.put(partition, offset == null ? -1 : offset.offset()));
                 return found;
             }
 
-            private static <T> T ask(Supplier<T> question) throws IOException {
+            private static <T> T ask(Supplier<T> request) throws IOException {
                 try {
-                    return question.get();
-                } catch (KafkaException failed) {
-                    throw Answers.told(failed);
+                    return request.get();
+                } catch (KafkaException e) {
+                    throw KafkaResults.toIOException(e);
                 }
             }
         };
     }
 
     /** Returns the topic's partitions that have a leader. Offsets of the others cannot be looked up. */
-    static Collection<TopicPartition> led(TopicDescription topic) {
+    static Collection<TopicPartition> onlinePartitions(TopicDescription topic) {
         return topic.partitions().stream().filter(partition -> partition.leader() != null && !partition.leader().isEmpty())
                 .map(TopicPartitionInfo::partition).map(partition -> new TopicPartition(topic.name(), partition)).toList();
     }

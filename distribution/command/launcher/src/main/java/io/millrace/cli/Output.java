@@ -17,14 +17,14 @@ final class Output {
     }
 
     /** @param fields the table's columns, which are also their headers; JSON output has all fields */
-    int rows(Collection<? extends Map<?, ?>> rows, String... fields) {
-        return rows(rows, Map.of(), fields);
+    int printTable(Collection<? extends Map<?, ?>> rows, String... fields) {
+        return printTable(rows, Map.of(), fields);
     }
 
     /** @param headers by field, for columns whose header differs from the name of the JSON field */
-    int rows(Collection<? extends Map<?, ?>> rows, Map<String, String> headers, String... fields) {
+    int printTable(Collection<? extends Map<?, ?>> rows, Map<String, String> headers, String... fields) {
         if (json) {
-            return whole(rows);
+            return printJson(rows);
         }
         Table table = new Table(Arrays.stream(fields).map(field -> headers.getOrDefault(field, field.replace('_', ' ').toUpperCase(Locale.ROOT))).toArray(String[]::new));
         rows.forEach(row -> table.row(Arrays.stream(fields).map(row::get).toArray()));
@@ -32,14 +32,14 @@ final class Output {
         return 0;
     }
 
-    int whole(Object found) {
-        System.out.println(Json.indented(found));
+    int printJson(Object value) {
+        System.out.println(Json.indented(value));
         return 0;
     }
 
     /** @param fields printed instead of the message with {@code --json} */
-    int done(String sentence, Map<?, ?> fields) {
-        System.out.println(json ? Json.line(fields) : sentence);
+    int printResult(String message, Map<?, ?> fields) {
+        System.out.println(json ? Json.line(fields) : message);
         return 0;
     }
 }

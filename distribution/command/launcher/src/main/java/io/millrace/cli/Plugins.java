@@ -31,7 +31,7 @@ final class Plugins implements Runnable {
     int list(@Mixin RestTarget target, @Mixin Output output) throws IOException {
         Object plugins = target.rest().get("/plugins");
         if (output.isJson()) {
-            return output.whole(plugins);
+            return output.printJson(plugins);
         }
         Table table = new Table("NAME", "VERSION", "STATE", "DETAIL");
         for (Object plugin : (List<?>) plugins) {
@@ -77,7 +77,7 @@ final class Plugins implements Runnable {
     int history(@Mixin RestTarget target, @Mixin Output output, @Parameters(paramLabel = "NAME") String name) throws IOException {
         Object history = target.rest().get("/plugins/" + Rest.encode(name) + "/history");
         if (output.isJson()) {
-            return output.whole(history);
+            return output.printJson(history);
         }
         Table table = new Table("TIME", "ACTION", "VERSION", "RETAINED", "DETAIL");
         for (Object change : (List<?>) history) {
@@ -97,7 +97,7 @@ final class Plugins implements Runnable {
             for (Object event : (List<?>) rest.get("/plugins/events?after=" + last + (follow ? "&wait=20000" : ""))) {
                 Map<?, ?> fields = (Map<?, ?>) event;
                 last = ((Number) fields.get("sequence")).longValue();
-                output.done(fields.get("at") + " " + PluginProgress.line(fields), fields);
+                output.printResult(fields.get("at") + " " + PluginProgress.line(fields), fields);
             }
         } while (follow && !System.out.checkError());
         return 0;
@@ -110,7 +110,7 @@ final class Plugins implements Runnable {
         Map<?, ?> told = (Map<?, ?>) target.rest().send("POST", "/plugins/leaks" + (dump ? "?dump=true" : ""), null);
         List<?> unreclaimed = (List<?>) told.get("unreclaimed");
         if (output.isJson()) {
-            output.whole(told);
+            output.printJson(told);
             return unreclaimed.isEmpty() ? 0 : 1;
         }
         Table table = new Table("PLUGIN", "VERSION", "SINCE REMOVAL", "CLEANED UP");
@@ -133,7 +133,7 @@ final class Plugins implements Runnable {
             @Parameters(paramLabel = "VERSION", arity = "0..1") String version) throws IOException {
         String path = "/plugins/" + Rest.encode(name) + (version == null ? "" : "/versions/" + Rest.encode(version));
         Object answer = target.rest().send("DELETE", path, null);
-        output.done("removed " + name + (version == null ? "" : " " + version), Topics.row("name", name, "version", version, "removed", true));
+        output.printResult("removed " + name + (version == null ? "" : " " + version), Topics.row("name", name, "version", version, "removed", true));
         return others(answer);
     }
 
@@ -143,28 +143,28 @@ final class Plugins implements Runnable {
             String javaPackage) throws IOException {
         String version = Version.class.getPackage().getImplementationVersion();
         new PluginTemplate(folder.toAbsolutePath().normalize().getFileName().toString(), javaPackage, version == null ? "0.1.0-SNAPSHOT" : version).write(folder);
-        return output.done("created a plugin project in " + folder + "; build it there with MILLRACE_HOME=" + Distribution.home() + " mvn package",
+        return output.printResult("created a plugin project in " + folder + "; build it there with MILLRACE_HOME=" + Distribution.home() + " mvn package",
                 Topics.row("folder", folder, "millrace_home", Distribution.home()));
     }
 
     @Command(name = "key", mixinStandardHelpOptions = true, description = "Create a key pair for signing plugins: NAME.key and NAME.pub.")
     int key(@Mixin Output output, @Parameters(paramLabel = "NAME") Path base) throws IOException {
         String id = PluginKey.create(base.toAbsolutePath());
-        return output.done("key " + id + " is in " + base + ".key; to trust it, copy " + base + ".pub to etc/plugin-keys",
+        return output.printResult("key " + id + " is in " + base + ".key; to trust it, copy " + base + ".pub to etc/plugin-keys",
                 Topics.row("id", id, "private", base + ".key", "public", base + ".pub"));
     }
 
     @Command(name = "sign", mixinStandardHelpOptions = true, description = "Sign a plugin file.")
     int sign(@Mixin Output output, @Parameters(paramLabel = "FILE") Path file, @Option(names = "--key", required = true, paramLabel = "NAME.key") Path key) throws IOException {
         Object signature = PluginKey.sign(file, key.toAbsolutePath());
-        return output.done("signature written to " + signature, Topics.row("file", file, "signature", signature));
+        return output.printResult("signature written to " + signature, Topics.row("file", file, "signature", signature));
     }
 
     private static int tell(Output output, String done, Object plugin) {
         if (plugin instanceof Map<?, ?> fields) {
-            output.done(done + " " + fields.get("name") + " " + fields.get("version") + ", " + fields.get("state"), fields);
+            output.printResult(done + " " + fields.get("name") + " " + fields.get("version") + ", " + fields.get("state"), fields);
         } else {
-            output.done(done, Map.of());
+            output.printResult(done, Map.of());
         }
         return others(plugin);
     }

@@ -1,7 +1,7 @@
 package io.millrace.cli;
 
-import io.millrace.cli.record.Draft;
-import io.millrace.cli.record.Form;
+import io.millrace.cli.record.InputRecord;
+import io.millrace.cli.record.SerdeType;
 import io.millrace.cli.record.JsonRecords;
 import io.millrace.cli.record.KeySeparator;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "Exits when all records are acknowledged. To copy a topic: millrace consume A --json | millrace produce B --json"})
 final class Produce implements Callable<Integer> {
 
-    static final int MOST_BYTES = 64 << 20;
+    static final int MAX_RECORD_BYTES = 64 << 20;
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -58,10 +58,10 @@ final class Produce implements Callable<Integer> {
 
     @Option(names = "--key-as", paramLabel = "TYPE", defaultValue = "text", description = "How to serialize keys: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). "
             + "converter passes JSON to the converter of the topic's connectors, such as Avro, with the schema of the newest record.")
-    private Form keyForm;
+    private SerdeType keyType;
 
     @Option(names = "--value-as", paramLabel = "TYPE", defaultValue = "text", description = "How to serialize values; see --key-as.")
-    private Form valueForm;
+    private SerdeType valueType;
 
     @Option(names = {"-p", "--partition"}, description = "Target partition (default: chosen by key).")
     private Integer partition;
@@ -81,21 +81,21 @@ final class Produce implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         boolean isFirstAValue = topicOption != null && firstParameter != null;
-        String topic = KafkaSpelling.name(spec.commandLine(), "topic", isFirstAValue ? null : firstParameter, topicOption);
-        List<String> given = isFirstAValue ? Stream.concat(Stream.of(firstParameter), values.stream()).toList() : values;
-        check(given);
-        boolean converted = keyForm == Form.CONVERTER || valueForm == Form.CONVERTER;
-        TopicConverters converters = converted ? new TopicConverters(target.node(), keyForm == Form.CONVERTER, valueForm == Form.CONVERTER) : null;
+        String topic = KafkaToolSyntax.name(spec.commandLine(), "topic", isFirstAValue ? null : firstParameter, topicOption);
+        List<String> arguments = isFirstAValue ? Stream.concat(Stream.of(firstParameter), values.stream()).toList() : values;
+        check(arguments);
+        boolean usesConverter = keyType == SerdeType.CONVERTER || valueType == SerdeType.CONVERTER;
+        TopicConverters converters = usesConverter ? new TopicConverters(target.converterNode(), keyType == SerdeType.CONVERTER, valueType == SerdeType.CONVERTER) : null;
         Map<String, Object> client = target.settings();
-        Map<String, Object> settings = new HashMap<>(Map.of("max.request.size", Integer.toString(MOST_BYTES + (1 << 20)), "buffer.memory", Integer.toString(4 * MOST_BYTES)));
+        Map<String, Object> settings = new HashMap<>(Map.of("max.request.size", Integer.toString(MAX_RECORD_BYTES + (1 << 20)), "buffer.memory", Integer.toString(4 * MAX_RECORD_BYTES)));
         settings.putAll(client);
-        try (Writer writer = new Writer(settings, topic, partition, headers.stream().map(this::header).toList(), output.isJson());
-                Records records = new Records(client, topic, writer, new Drafts(writer, topic, keyForm, valueForm, converters))) {
+        try (RecordWriter writer = new RecordWriter(settings, topic, partition, headers.stream().map(this::header).toList(), output.isJson());
+                Records records = new Records(client, topic, writer, new RecordEncoder(writer, topic, keyType, valueType, converters))) {
             try {
-                write(given, records);
-            } catch (IllegalArgumentException malformed) {
+                write(arguments, records);
+            } catch (IllegalArgumentException e) {
                 records.idle();
-                throw new IOException(malformed.getMessage() + writer.before(), malformed);
+                throw new IOException(e.getMessage() + writer.writtenSuffix(), e);
             }
             records.idle();
             long written = writer.finish();
@@ -106,12 +106,12 @@ final class Produce implements Callable<Integer> {
         return 0;
     }
 
-    private void check(List<String> given) throws IOException {
+    private void check(List<String> arguments) throws IOException {
         input.check(spec.commandLine());
         ProduceInput.Format format = input.format();
-        require(!tombstone || key != null && separator == null && given.isEmpty() && files.isEmpty(), "--tombstone requires --key and takes no value");
+        require(!tombstone || key != null && separator == null && arguments.isEmpty() && files.isEmpty(), "--tombstone requires --key and takes no value");
         require(key == null || separator == null, "--key and --key-separator are mutually exclusive");
-        require(!input.isGiven() || !tombstone && given.isEmpty() && (files.isEmpty() || format != null),
+        require(!input.isSpecified() || !tombstone && arguments.isEmpty() && (files.isEmpty() || format != null),
                 "--input, --csv, --encoding and --keep-empty apply to standard input; to read a file, use --file with --input or --csv");
         require(format != ProduceInput.Format.CSV || separator == null && (key == null || !input.hasKeyColumn()), "CSV takes its keys from either --key-column or --key");
         require(format != ProduceInput.Format.JSON || key == null && separator == null, "JSON records have their own keys; remove --key and --key-separator");
@@ -121,39 +121,39 @@ final class Produce implements Callable<Integer> {
             if (format == null ? !Files.isRegularFile(file) : !Files.exists(file) || Files.isDirectory(file)) {
                 throw new IOException("file " + file + " does not exist or is not a regular file");
             }
-            if (format == null && Files.size(file) > MOST_BYTES) {
-                throw new IOException(file + " is " + (Files.size(file) >> 20) + " MB; the maximum record size is " + (MOST_BYTES >> 20) + " MB");
+            if (format == null && Files.size(file) > MAX_RECORD_BYTES) {
+                throw new IOException(file + " is " + (Files.size(file) >> 20) + " MB; the maximum record size is " + (MAX_RECORD_BYTES >> 20) + " MB");
             }
         }
     }
 
-    private void require(boolean isRight, String complaint) {
-        if (!isRight) {
-            throw new CommandLine.ParameterException(spec.commandLine(), complaint);
+    private void require(boolean condition, String message) {
+        if (!condition) {
+            throw new CommandLine.ParameterException(spec.commandLine(), message);
         }
     }
 
-    private void write(List<String> given, Records records) throws IOException, InterruptedException {
-        JsonRecords json = new JsonRecords(keyForm, valueForm);
+    private void write(List<String> arguments, Records records) throws IOException, InterruptedException {
+        JsonRecords json = new JsonRecords(keyType, valueType);
         if (tombstone) {
-            records.row(new Draft("the tombstone", null, null));
+            records.row(new InputRecord("the tombstone", null, null));
         }
         for (Path file : files) {
             if (input.format() == null) {
-                records.row(new Draft(file.toString(), null, Files.readAllBytes(file)));
+                records.row(new InputRecord(file.toString(), null, Files.readAllBytes(file)));
                 continue;
             }
             try (InputStream content = Files.newInputStream(file)) {
                 input.read(content, json, false, records);
-            } catch (IllegalArgumentException malformed) {
-                throw new IllegalArgumentException(file + ": " + malformed.getMessage(), malformed);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
             }
         }
-        for (int i = 0; i < given.size(); i++) {
-            records.line("value " + (i + 1), bytes(given.get(i)));
+        for (int i = 0; i < arguments.size(); i++) {
+            records.line("value " + (i + 1), bytes(arguments.get(i)));
         }
-        if (!tombstone && files.isEmpty() && given.isEmpty()) {
-            if (Terminal.isTyped()) {
+        if (!tombstone && files.isEmpty() && arguments.isEmpty()) {
+            if (Terminal.isInputTerminal()) {
                 System.err.println("Each line is a record; press Ctrl-D to finish.");
             }
             input.read(System.in, json, output.isJson() && key == null && separator == null, records);
@@ -165,44 +165,44 @@ final class Produce implements Callable<Integer> {
 
         private final Map<String, Object> client;
         private final String topic;
-        private final Writer writer;
-        private final Drafts drafts;
+        private final RecordWriter writer;
+        private final RecordEncoder encoder;
         private final KeySeparator splitter = separator == null ? null : new KeySeparator(separator);
-        private CopiedPartitions partitions;
+        private TargetPartitions partitions;
 
-        Records(Map<String, Object> client, String topic, Writer writer, Drafts drafts) {
+        Records(Map<String, Object> client, String topic, RecordWriter writer, RecordEncoder encoder) {
             this.client = client;
             this.topic = topic;
             this.writer = writer;
-            this.drafts = drafts;
+            this.encoder = encoder;
         }
 
         @Override
-        public void line(String what, byte[] line) throws IOException {
-            row(splitter == null ? new Draft(what, null, line) : splitter.split(what, line));
+        public void line(String label, byte[] line) throws IOException {
+            row(splitter == null ? new InputRecord(label, null, line) : splitter.split(label, line));
         }
 
         @Override
-        public void row(Draft draft) throws IOException {
-            drafts.write(key == null ? draft : draft.converted(bytes(key), draft.value(), List.of()));
+        public void row(InputRecord record) throws IOException {
+            encoder.write(key == null ? record : record.withContent(bytes(key), record.value(), List.of()));
         }
 
         @Override
-        public void record(Draft draft) throws IOException, InterruptedException {
-            if (repartition || partition != null || draft.partition() == null) {
-                drafts.write(draft.withoutPartition());
+        public void record(InputRecord record) throws IOException, InterruptedException {
+            if (repartition || partition != null || record.partition() == null) {
+                encoder.write(record.withoutPartition());
                 return;
             }
             if (partitions == null) {
-                partitions = new CopiedPartitions(client, topic, writer);
+                partitions = new TargetPartitions(client, topic, writer);
             }
-            partitions.require(draft.what(), draft.partition());
-            drafts.write(draft);
+            partitions.require(record.label(), record.partition());
+            encoder.write(record);
         }
 
         @Override
         public void idle() throws IOException {
-            drafts.flush();
+            encoder.flush();
         }
 
         @Override

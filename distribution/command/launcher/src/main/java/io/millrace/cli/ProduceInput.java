@@ -1,10 +1,10 @@
 package io.millrace.cli;
 
 import io.millrace.cli.record.CsvRecords;
-import io.millrace.cli.record.Draft;
+import io.millrace.cli.record.InputRecord;
 import io.millrace.cli.record.JsonRecords;
 import io.millrace.cli.record.KeySeparator;
-import io.millrace.cli.record.Lines;
+import io.millrace.cli.record.LineReader;
 import io.millrace.cli.record.Utf8Input;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,18 +31,18 @@ final class ProduceInput {
     interface Sink {
 
         /** Receives a line that holds a value, or a key and a value. */
-        void line(String what, byte[] line) throws IOException;
+        void line(String label, byte[] line) throws IOException;
 
-        void row(Draft draft) throws IOException;
+        void row(InputRecord record) throws IOException;
 
-        void record(Draft draft) throws IOException, InterruptedException;
+        void record(InputRecord record) throws IOException, InterruptedException;
 
         /** Called when no more input is available without blocking. */
         void idle() throws IOException;
     }
 
     /** Enough for a record of the maximum size, as Base64 or with some escapes. */
-    private static final int MAX_JSON_LINE_BYTES = 2 * Produce.MOST_BYTES;
+    private static final int MAX_JSON_LINE_BYTES = 2 * Produce.MAX_RECORD_BYTES;
     private static final String BINARY = "binary";
 
     @Option(names = "--input", paramLabel = "FORMAT", description = "Input format: lines (one value per line), json (records as printed by 'millrace consume --json') "
@@ -78,7 +78,7 @@ final class ProduceInput {
     }
 
     /** Whether any option is given that applies only to a stream of records. */
-    boolean isGiven() {
+    boolean isSpecified() {
         return format() != null || keepsEmpty || encoding != null;
     }
 
@@ -92,14 +92,14 @@ final class ProduceInput {
         if (keepsEmpty && format() != null && format() != Format.LINES) {
             throw new ParameterException(line, "--keep-empty applies only to --input lines");
         }
-        byte[] sign = delimiter == null ? new byte[] {','} : KeySeparator.unescape(delimiter);
-        if (sign.length != 1 || sign[0] <= 0 || "\"\r\n".indexOf(sign[0]) >= 0 || skippedLines < 0) {
+        byte[] delimiterBytes = delimiter == null ? new byte[] {','} : KeySeparator.unescape(delimiter);
+        if (delimiterBytes.length != 1 || delimiterBytes[0] <= 0 || "\"\r\n".indexOf(delimiterBytes[0]) >= 0 || skippedLines < 0) {
             throw new ParameterException(line, skippedLines < 0 ? "--skip-lines must not be negative" : "--delimiter must be one ASCII character, such as ';' or '\\t'");
         }
         try {
             charset();
-        } catch (IllegalArgumentException unknown) {
-            throw new ParameterException(line, "unknown encoding '" + encoding + "'; examples are UTF-16LE, windows-1252, ISO-8859-2 and binary", unknown);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(line, "unknown encoding '" + encoding + "'; examples are UTF-16LE, windows-1252, ISO-8859-2 and binary", e);
         }
     }
 
@@ -117,17 +117,17 @@ final class ProduceInput {
         InputStream input = BINARY.equals(encoding) ? bytes : Utf8Input.of(bytes, charset());
         if (format() == Format.CSV) {
             CsvRecords rows = new CsvRecords(input, delimiter == null ? null : (char) KeySeparator.unescape(delimiter)[0], skippedLines, keyColumn, ProduceInput::warn);
-            for (Draft row = rows.next(); row != null; row = rows.next()) {
+            for (InputRecord row = rows.next(); row != null; row = rows.next()) {
                 sink.row(row);
             }
             return;
         }
-        Format found = format() == null && !mayBeRecords ? Format.LINES : format();
-        Lines lines = new Lines(input, found == Format.LINES ? Produce.MOST_BYTES : MAX_JSON_LINE_BYTES, !BINARY.equals(encoding));
+        Format detected = format() == null && !mayBeRecords ? Format.LINES : format();
+        LineReader lines = new LineReader(input, detected == Format.LINES ? Produce.MAX_RECORD_BYTES : MAX_JSON_LINE_BYTES, !BINARY.equals(encoding));
         long skipped = 0;
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
-            found = found == null && line.length > 0 ? recognized(line) : found;
-            if (found == Format.JSON) {
+            detected = detected == null && line.length > 0 ? detectFormat(line) : detected;
+            if (detected == Format.JSON) {
                 if (!isBlank(line)) {
                     sink.record(records.read("line " + lines.number(), line));
                 }
@@ -136,11 +136,11 @@ final class ProduceInput {
             } else {
                 skipped++;
             }
-            if (lines.isWaited()) {
+            if (lines.wouldBlock()) {
                 sink.idle();
             }
         }
-        if (skipped > 0 && found != Format.JSON) {
+        if (skipped > 0 && detected != Format.JSON) {
             warn("skipped " + skipped + (skipped == 1 ? " empty line" : " empty lines") + "; --keep-empty writes empty values");
         }
     }
@@ -149,12 +149,12 @@ final class ProduceInput {
         return line.length == 0 || line[0] <= ' ' && new String(line, StandardCharsets.ISO_8859_1).isBlank();
     }
 
-    private static Format recognized(byte[] first) {
-        JsonRecords.Likeness likeness = JsonRecords.likeness(first);
-        if (likeness == JsonRecords.Likeness.SOME) {
+    private static Format detectFormat(byte[] first) {
+        JsonRecords.Resemblance resemblance = JsonRecords.resemblance(first);
+        if (resemblance == JsonRecords.Resemblance.SOME) {
             warn("each line is written as a value; use --input json to take key and value from its fields, or --input lines to silence this warning");
         }
-        return likeness == JsonRecords.Likeness.EXPORTED ? Format.JSON : Format.LINES;
+        return resemblance == JsonRecords.Resemblance.EXPORTED ? Format.JSON : Format.LINES;
     }
 
     private static void warn(String warning) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParameterException;
  */
 final class ResetTarget {
 
-    @Option(names = "--to", paramLabel = "POSITION", description = "The new position: " + Position.WORDS + ".")
+    @Option(names = "--to", paramLabel = "POSITION", description = "The new position: " + Position.FORMATS + ".")
     private String to;
 
     @Option(names = "--dry-run", description = "Show the new offsets without committing them.")
@@ -44,17 +44,17 @@ final class ResetTarget {
     private boolean execute;
 
     Position position(CommandLine line) {
-        List<String> given = Stream.of(to, offset, time, earliest ? "earliest" : null, latest ? "latest" : null).filter(Objects::nonNull).toList();
-        if (given.size() != 1) {
+        List<String> targets = Stream.of(to, offset, time, earliest ? "earliest" : null, latest ? "latest" : null).filter(Objects::nonNull).toList();
+        if (targets.size() != 1) {
             throw new ParameterException(line, "specify exactly one target position, such as --to beginning");
         }
         if (dryRun && execute) {
             throw new ParameterException(line, "--dry-run and --execute are mutually exclusive");
         }
         try {
-            return Position.parse(given.getFirst(), Clock.system(time == null ? ZoneId.systemDefault() : ZoneOffset.UTC));
-        } catch (IllegalArgumentException wrong) {
-            throw new ParameterException(line, wrong.getMessage(), wrong);
+            return Position.parse(targets.getFirst(), Clock.system(time == null ? ZoneId.systemDefault() : ZoneOffset.UTC));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(line, e.getMessage(), e);
         }
     }
 
@@ -80,16 +80,16 @@ final class ResetTarget {
         if (position instanceof Position.Time(Instant time) && time.isAfter(now)) {
             return List.of(time + " is in the future; partitions without a record at or after that time are reset to their end offset");
         }
-        if (!(position instanceof Position.Offset(long wanted)) || ends.isEmpty()) {
+        if (!(position instanceof Position.Offset(long requested)) || ends.isEmpty()) {
             return List.of();
         }
         long highest = Collections.max(ends.values());
-        if (wanted > highest) {
-            throw new IOException("offset " + wanted + " is beyond the end of every partition (the highest is " + highest
+        if (requested > highest) {
+            throw new IOException("offset " + requested + " is beyond the end of every partition (the highest is " + highest
                     + "), so nothing was changed; to skip all records use --to end, and specify a time as 2026-01-31T14:00 or in milliseconds");
         }
-        return offsets.entrySet().stream().filter(each -> each.getValue() != wanted)
-                .map(each -> each.getKey() + " has no offset " + wanted + "; using its " + (each.getValue() < wanted ? "end" : "start") + " offset " + each.getValue())
+        return offsets.entrySet().stream().filter(each -> each.getValue() != requested)
+                .map(each -> each.getKey() + " has no offset " + requested + "; using its " + (each.getValue() < requested ? "end" : "start") + " offset " + each.getValue())
                 .sorted().toList();
     }
 }

@@ -36,10 +36,10 @@ final class Rest {
     }
 
     private final String url;
-    private final RestLogin login;
+    private final RestCredentials login;
 
     /** @param url such as {@code http://127.0.0.1:8083}, or without its scheme */
-    Rest(String url, RestLogin login) {
+    Rest(String url, RestCredentials login) {
         this.login = login;
         this.url = (url.contains("://") ? "" : "http://") + url.replaceAll("/$", "");
     }

@@ -45,18 +45,18 @@ final class RestTarget {
     Rest rest() throws IOException {
         Optional<String> named = url();
         if (named.isPresent()) {
-            return new Rest(named.get(), RestLogin.of(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")));
+            return new Rest(named.get(), RestCredentials.of(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")));
         }
         Optional<Instance> started = target.find();
         if (started.isPresent()) {
             String http = started.get().http();
             String scheme = http.startsWith("https://") ? "https://" : "";
-            return new Rest(scheme + Address.parse(http, 0).reachedAs("localhost"), RestLogin.on(target.data()));
+            return new Rest(scheme + Address.parse(http, 0).replaceWildcard("localhost"), RestCredentials.fromDataDirectory(target.data()));
         }
-        if (!Address.parse(DEFAULT, 0).answers()) {
+        if (!Address.parse(DEFAULT, 0).isReachable()) {
             throw new IOException(Target.nothingOn(target.data(), List.of()));
         }
-        return new Rest(DEFAULT, RestLogin.of(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")));
+        return new Rest(DEFAULT, RestCredentials.of(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")));
     }
 
     boolean namesUser() {
@@ -64,8 +64,8 @@ final class RestTarget {
     }
 
     /** @param withEnvironment whether variables stand in for missing options */
-    KafkaLogin kafkaLogin(boolean withEnvironment) {
-        return withEnvironment ? new KafkaLogin(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")) : new KafkaLogin(user, authority);
+    KafkaCredentials kafkaLogin(boolean withEnvironment) {
+        return withEnvironment ? new KafkaCredentials(given(user, "MILLRACE_USER"), given(authority, "MILLRACE_CA")) : new KafkaCredentials(user, authority);
     }
 
     private static String given(String option, String variable) {

@@ -2,7 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.api.text.TextFile;
 import io.millrace.cli.security.Certificates;
-import io.millrace.cli.security.NodeFolder;
+import io.millrace.cli.security.NodeConfigDirectory;
 import io.millrace.cli.security.Passwords;
 import io.millrace.cli.security.PrivateFile;
 import java.io.IOException;
@@ -71,29 +71,29 @@ final class Secure implements Callable<Integer> {
         this.addresses = Map.copyOf(addresses);
     }
 
-    private Path folder() {
+    private Path configDirectory() {
         return (etc == null ? Distribution.home().resolve("etc") : etc).toAbsolutePath().normalize();
     }
 
     /** Returns whether the settings already enable SASL_SSL, whether or not this command wrote them. */
-    boolean isDone() throws IOException {
-        Path settings = folder().resolve(SETTINGS);
-        Map<String, String> present = Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
-        return present.getOrDefault("listen.protocol", "").equalsIgnoreCase("SASL_SSL") || present.getOrDefault("listeners", "").toUpperCase(Locale.ROOT).contains("SASL_SSL");
+    boolean isSecured() throws IOException {
+        Path settings = configDirectory().resolve(SETTINGS);
+        Map<String, String> existing = Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
+        return existing.getOrDefault("listen.protocol", "").equalsIgnoreCase("SASL_SSL") || existing.getOrDefault("listeners", "").toUpperCase(Locale.ROOT).contains("SASL_SSL");
     }
 
-    private int prepare(Certificates certificates) throws IOException {
-        if (!Files.exists(certificates.authority()) || !isDone()) {
+    private int prepareAdditionalNode(Certificates certificates) throws IOException {
+        if (!Files.exists(certificates.caCertificate()) || !isSecured()) {
             throw new IOException("this node is not secured yet; run 'millrace secure --node NAME' first, with the host name that other nodes use for this machine");
         }
-        Map<String, String> present = TextFile.read(folder().resolve(SETTINGS)).properties();
-        NodeFolder.write(out, node, certificates, present);
-        String told = present.getOrDefault("advertised.listen", present.getOrDefault("listen", "localhost:9092"));
+        Map<String, String> existing = TextFile.read(configDirectory().resolve(SETTINGS)).properties();
+        NodeConfigDirectory.write(out, node, certificates, existing);
+        String joinAddress = existing.getOrDefault("advertised.listen", existing.getOrDefault("listen", "localhost:9092"));
         System.out.printf("""
                 %s contains the configuration and private key for a node on %s. Copy the directory there and start the node with
                   millrace start --background --etc %s --join %s
-                """, out, node, out.getFileName(), told);
-        if (!NodeFolder.isLocal(node) && NodeFolder.isLocal(told.substring(0, Math.max(0, told.lastIndexOf(':'))))) {
+                """, out, node, out.getFileName(), joinAddress);
+        if (!NodeConfigDirectory.isLocal(node) && NodeConfigDirectory.isLocal(joinAddress.substring(0, Math.max(0, joinAddress.lastIndexOf(':'))))) {
             System.out.println("First make this node listen on an address that other machines can reach: see 'Several nodes' in docs/security.md");
         }
         return 0;
@@ -101,55 +101,55 @@ final class Secure implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Path folder = folder();
-        Certificates certificates = new Certificates(folder.resolve("tls"));
+        Path directory = configDirectory();
+        Certificates certificates = new Certificates(directory.resolve("tls"));
         if (out != null && (node == null || renew)) {
             throw new ParameterException(spec.commandLine(), "--out prepares an additional node; it requires --node HOST and cannot be combined with --renew");
         }
         if (out != null) {
-            return prepare(certificates);
+            return prepareAdditionalNode(certificates);
         }
         if (renew) {
-            if (!Files.exists(certificates.authority())) {
-                throw new IOException("no CA certificate in " + certificates.folder() + "; run 'millrace secure' without --renew first");
+            if (!Files.exists(certificates.caCertificate())) {
+                throw new IOException("no CA certificate in " + certificates.directory() + "; run 'millrace secure' without --renew first");
             }
-            certificates.make(names());
+            certificates.issue(certificateNames());
             System.out.println("new certificate in " + certificates.certificate() + "; a running node uses it for new connections");
             return 0;
         }
-        Path settings = folder.resolve(SETTINGS);
-        Map<String, String> present = Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
-        Map<String, String> wanted = wanted();
+        Path settings = directory.resolve(SETTINGS);
+        Map<String, String> existing = Files.exists(settings) ? TextFile.read(settings).properties() : Map.of();
+        Map<String, String> additions = securitySettings();
         if (node != null) {
-            NodeFolder.addresses(node).forEach((key, value) -> {
-                if (!present.containsKey(key)) {
-                    wanted.put(key, value);
+            NodeConfigDirectory.addresses(node).forEach((key, value) -> {
+                if (!existing.containsKey(key)) {
+                    additions.put(key, value);
                 }
             });
         }
-        List<String> taken = present.keySet().stream().filter(key -> wanted.containsKey(key) || key.equals("listeners")).toList();
-        if (!taken.isEmpty()) {
-            throw new IOException(settings + " already configures client connections (" + String.join(", ", taken) + "); remove these lines to start over. "
+        List<String> conflicts = existing.keySet().stream().filter(key -> additions.containsKey(key) || key.equals("listeners")).toList();
+        if (!conflicts.isEmpty()) {
+            throw new IOException(settings + " already configures client connections (" + String.join(", ", conflicts) + "); remove these lines to start over. "
                     + "Use --renew for a new certificate, or 'millrace user add' for more users");
         }
-        Path of = dataFolder();
+        Path dataDirectory = dataDirectory();
         String password = Passwords.random();
-        certificates.make(names());
-        Path users = of.resolve("first-users.properties");
+        certificates.issue(certificateNames());
+        Path users = dataDirectory.resolve("first-users.properties");
         PrivateFile.write(users, Passwords.credentials(ADMIN, password));
         // A node that runs as a service has its own OS user.
-        PrivateFile.giveToOwnerOf(of, users);
-        PrivateFile.giveToOwnerOf(of, certificates.key());
-        Path client = folder.resolve(CLIENT_FILE);
-        boolean isReached = wanted.containsKey("advertised.listen");
-        String address = isReached ? wanted.get("advertised.listen") : told("listen", present, "localhost:9092");
-        PrivateFile.write(client, javaClient(certificates, password));
+        PrivateFile.copyOwner(dataDirectory, users);
+        PrivateFile.copyOwner(dataDirectory, certificates.key());
+        Path client = directory.resolve(CLIENT_FILE);
+        boolean isAdvertised = additions.containsKey("advertised.listen");
+        String address = isAdvertised ? additions.get("advertised.listen") : address("listen", existing, "localhost:9092");
+        PrivateFile.write(client, clientProperties(certificates, password));
         // Written last, so that the settings never take effect with files missing.
         String text = Files.exists(settings) ? TextFile.read(settings).content() : "";
         Files.writeString(settings, (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + "\n# TLS and SASL authentication; written by 'millrace secure'.\n"
-                + wanted.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue() + "\n").collect(Collectors.joining()),
+                + additions.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue() + "\n").collect(Collectors.joining()),
                 StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        tell(certificates, client, address, isReached ? node + ":8083" : told("http.listen", present, "localhost:8083"), password, of);
+        printInstructions(certificates, client, address, isAdvertised ? node + ":8083" : address("http.listen", existing, "localhost:8083"), password, dataDirectory);
         return 0;
     }
 
@@ -157,29 +157,29 @@ final class Secure implements Callable<Integer> {
      * Returns the node's data directory. In an installed package, the settings belong to the service, whose data is
      * unlikely to be in a new directory here.
      */
-    private Path dataFolder() throws IOException {
-        Path of = Target.folder(data);
-        if (data == null && etc == null && !Files.exists(of) && Files.isSymbolicLink(folder())) {
-            throw new IOException(folder().toRealPath() + " is the configuration of a service; specify its data directory, such as --data /var/lib/millrace, or another configuration directory with --etc");
+    private Path dataDirectory() throws IOException {
+        Path dataDirectory = Target.folder(data);
+        if (data == null && etc == null && !Files.exists(dataDirectory) && Files.isSymbolicLink(configDirectory())) {
+            throw new IOException(configDirectory().toRealPath() + " is the configuration of a service; specify its data directory, such as --data /var/lib/millrace, or another configuration directory with --etc");
         }
-        return of;
+        return dataDirectory;
     }
 
-    private String told(String key, Map<String, String> present, String usual) {
-        return addresses.getOrDefault(key, present.getOrDefault(key, usual));
+    private String address(String key, Map<String, String> existing, String defaultValue) {
+        return addresses.getOrDefault(key, existing.getOrDefault(key, defaultValue));
     }
 
-    private static Map<String, String> wanted() {
-        Map<String, String> wanted = new LinkedHashMap<>();
-        wanted.put("listen.protocol", "SASL_SSL");
-        wanted.put("ssl.certificate", "tls/node.crt");
-        wanted.put("ssl.key", "tls/node.key");
-        wanted.put("super.users", "User:" + ADMIN);
-        wanted.put("http.encrypt", "true");
-        return wanted;
+    private static Map<String, String> securitySettings() {
+        Map<String, String> additions = new LinkedHashMap<>();
+        additions.put("listen.protocol", "SASL_SSL");
+        additions.put("ssl.certificate", "tls/node.crt");
+        additions.put("ssl.key", "tls/node.key");
+        additions.put("super.users", "User:" + ADMIN);
+        additions.put("http.encrypt", "true");
+        return additions;
     }
 
-    private List<String> names() {
+    private List<String> certificateNames() {
         List<String> names = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
         try {
             String name = InetAddress.getLocalHost().getHostName();
@@ -196,15 +196,15 @@ final class Secure implements Callable<Integer> {
         return names;
     }
 
-    private static String javaClient(Certificates certificates, String password) {
+    private static String clientProperties(Certificates certificates, String password) {
         return "security.protocol=SASL_SSL\n"
                 + "sasl.mechanism=SCRAM-SHA-512\n"
                 + "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + ADMIN + "\" password=\"" + password + "\";\n"
                 + "ssl.truststore.type=PEM\n"
-                + "ssl.truststore.location=" + certificates.authority().toString().replace("\\", "\\\\") + "\n";
+                + "ssl.truststore.location=" + certificates.caCertificate().toString().replace("\\", "\\\\") + "\n";
     }
 
-    private static void tell(Certificates certificates, Path client, String address, String http, String password, Path node) {
+    private static void printInstructions(Certificates certificates, Path client, String address, String http, String password, Path node) {
         System.out.printf("""
                 From its next start, the node in %s requires TLS and SASL authentication.
                 User %s has the password %s
@@ -218,7 +218,7 @@ final class Secure implements Callable<Integer> {
                   curl --cacert %s -u %s:%s https://%s/connectors
 
                 The millrace command needs no password if it can read the node's data directory. Other machines need the CA certificate %s.
-                """, node, ADMIN, password, client, address, client, address, ADMIN, password, certificates.authority(), certificates.authority(), ADMIN, password,
-                http, certificates.authority());
+                """, node, ADMIN, password, client, address, client, address, ADMIN, password, certificates.caCertificate(), certificates.caCertificate(), ADMIN, password,
+                http, certificates.caCertificate());
     }
 }

@@ -42,16 +42,16 @@ final class StandardOutput extends OutputStream {
         }
         try {
             target.write(bytes, offset, length);
-        } catch (IOException failed) {
-            failure = failed;
-            throw failed;
+        } catch (IOException e) {
+            failure = e;
+            throw e;
         }
     }
 
     /** @return 1 if output was lost, otherwise the command's code. A broken pipe, as with {@code head}, is no error. */
-    synchronized int exitCode(int ofCommand, PrintStream errors) {
+    synchronized int exitCode(int commandExitCode, PrintStream errors) {
         if (failure == null || isBrokenPipe(failure)) {
-            return ofCommand;
+            return commandExitCode;
         }
         errors.println("millrace: cannot write to standard output: " + failure.getMessage() + "; the output is incomplete");
         return 1;
@@ -66,8 +66,8 @@ final class StandardOutput extends OutputStream {
                 sink.write(ByteBuffer.allocate(1));
             }
             return false;
-        } catch (IOException broken) {
-            return Objects.equals(broken.getMessage(), failure.getMessage());
+        } catch (IOException e) {
+            return Objects.equals(e.getMessage(), failure.getMessage());
         }
     }
 }

@@ -96,7 +96,7 @@ final class Start implements Callable<Integer> {
             addresses.put("http.listen", http);
         }
         Secure closing = new Secure(data, etc, addresses);
-        if (closing.isDone()) {
+        if (closing.isSecured()) {
             return;
         }
         if (join != null) {

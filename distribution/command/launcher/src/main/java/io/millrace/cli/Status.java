@@ -33,7 +33,7 @@ final class Status implements Callable<Integer> {
     public Integer call() throws IOException {
         Object status = target.rest().get("/status");
         if (output.isJson()) {
-            output.whole(status);
+            output.printJson(status);
         } else if (!all && status instanceof Map<?, ?> fields) {
             boolean isHere = target.url().isEmpty() && target.target().find().isPresent();
             StatusSummary.of(fields, isHere ? target.target().data().toString() : null).forEach(System.out::println);

@@ -37,7 +37,7 @@ final class Stop implements Callable<Integer> {
             TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
         }
         List<Path> others = StartedNodes.ofUser().running();
-        output.done("stopped (process " + instance.pid() + ")", Topics.row("pid", instance.pid(), "stopped", true, "still_running", others));
+        output.printResult("stopped (process " + instance.pid() + ")", Topics.row("pid", instance.pid(), "stopped", true, "still_running", others));
         if (!others.isEmpty() && !output.isJson()) {
             System.out.println("other nodes still running (select one with --data): " + String.join(", ", others.stream().map(Path::toString).toList()));
         }

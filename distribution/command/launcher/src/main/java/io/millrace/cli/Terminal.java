@@ -4,21 +4,21 @@ package io.millrace.cli;
 final class Terminal {
 
     /** Tables are never truncated to fewer columns than this. */
-    private static final int LEAST = 40;
+    private static final int MIN_COLUMNS = 40;
 
     private Terminal() {}
 
     /** @return the width in columns; {@code Integer.MAX_VALUE} if the output is redirected and must not be truncated */
     static int width() {
-        return showsOutput() ? Math.max(LEAST, Integer.getInteger("millrace.columns", LEAST)) : Integer.MAX_VALUE;
+        return isOutputTerminal() ? Math.max(MIN_COLUMNS, Integer.getInteger("millrace.columns", MIN_COLUMNS)) : Integer.MAX_VALUE;
     }
 
-    static boolean showsOutput() {
+    static boolean isOutputTerminal() {
         return Integer.getInteger("millrace.columns") != null;
     }
 
     /** Returns whether standard input is a terminal. */
-    static boolean isTyped() {
+    static boolean isInputTerminal() {
         return Boolean.getBoolean("millrace.typed");
     }
 }

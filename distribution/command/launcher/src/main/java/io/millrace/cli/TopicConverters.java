@@ -1,6 +1,6 @@
 package io.millrace.cli;
 
-import io.millrace.cli.record.Draft;
+import io.millrace.cli.record.InputRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 final class TopicConverters {
 
     /** Keeps a request below the node's size limit, unless a single record exceeds it. */
-    private static final int MOST_BYTES = 256 << 10;
+    private static final int MAX_BATCH_BYTES = 256 << 10;
 
     private final Rest node;
     private final boolean keys;
@@ -37,71 +37,71 @@ final class TopicConverters {
         for (int i = 0; i < records.size(); i++) {
             ConsumerRecord<byte[], byte[]> record = records.get(i);
             int size = Math.max(0, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
-            if (i > from && (bytes + size > MOST_BYTES || !record.topic().equals(records.get(from).topic()))) {
-                ask(records.subList(from, i), read);
+            if (i > from && (bytes + size > MAX_BATCH_BYTES || !record.topic().equals(records.get(from).topic()))) {
+                readBatch(records.subList(from, i), read);
                 from = i;
                 bytes = 0;
             }
             bytes += size;
         }
-        ask(records.subList(from, records.size()), read);
+        readBatch(records.subList(from, records.size()), read);
         return read;
     }
 
-    private void ask(List<ConsumerRecord<byte[], byte[]>> records, List<ConsumerRecord<byte[], byte[]>> read) throws IOException {
+    private void readBatch(List<ConsumerRecord<byte[], byte[]>> records, List<ConsumerRecord<byte[], byte[]>> read) throws IOException {
         String topic = records.getFirst().topic();
-        List<Object> sent = new ArrayList<>();
+        List<Object> request = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
             Map<String, Object> headers = new LinkedHashMap<>();
             for (Header header : record.headers()) {
-                headers.put(header.key(), text(header.value()));
+                headers.put(header.key(), toBase64(header.value()));
             }
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("key", keys ? text(record.key()) : null);
-            one.put("value", values ? text(record.value()) : null);
-            one.put("headers", headers);
-            sent.add(one);
+            Map<String, Object> item = new LinkedHashMap<>();
+            item.put("key", keys ? toBase64(record.key()) : null);
+            item.put("value", values ? toBase64(record.value()) : null);
+            item.put("headers", headers);
+            request.add(item);
         }
-        Object answer = node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/readings", Map.of("records", sent));
-        if (!(answer instanceof Map<?, ?> fields && fields.get("records") instanceof List<?> found && found.size() == records.size())) {
+        Object response = node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/readings", Map.of("records", request));
+        if (!(response instanceof Map<?, ?> fields && fields.get("records") instanceof List<?> found && found.size() == records.size())) {
             throw new IOException("the node returned no deserialized records; it may run an earlier version");
         }
         for (int i = 0; i < records.size(); i++) {
             ConsumerRecord<byte[], byte[]> record = records.get(i);
-            Map<?, ?> one = (Map<?, ?>) found.get(i);
-            if (one.get("problem") != null) {
-                throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": " + one.get("problem"));
+            Map<?, ?> item = (Map<?, ?>) found.get(i);
+            if (item.get("problem") != null) {
+                throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": " + item.get("problem"));
             }
             read.add(new ConsumerRecord<>(topic, record.partition(), record.offset(), record.timestamp(), record.timestampType(), record.serializedKeySize(),
-                    record.serializedValueSize(), keys ? bytes(one.get("key")) : record.key(), values ? bytes(one.get("value")) : record.value(), record.headers(),
+                    record.serializedValueSize(), keys ? fromBase64(item.get("key")) : record.key(), values ? fromBase64(item.get("value")) : record.value(), record.headers(),
                     Optional.empty()));
         }
     }
 
     /** Converts and writes the records, up to the first one that a converter rejects. */
-    void write(String topic, List<Draft> drafts, Writer writer) throws IOException {
-        List<Object> sent = new ArrayList<>();
-        for (Draft draft : drafts) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("key", keys ? json(draft.key()) : null);
-            one.put("value", values ? json(draft.value()) : null);
-            sent.add(one);
+    void write(String topic, List<InputRecord> records, RecordWriter writer) throws IOException {
+        List<Object> request = new ArrayList<>();
+        for (InputRecord input : records) {
+            Map<String, Object> item = new LinkedHashMap<>();
+            item.put("key", keys ? json(input.key()) : null);
+            item.put("value", values ? json(input.value()) : null);
+            request.add(item);
         }
-        Object answer = node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/writings", Map.of("records", sent));
-        if (!(answer instanceof Map<?, ?> fields && fields.get("records") instanceof List<?> written && !written.isEmpty())) {
+        Object response = node.sendJson("POST", "/console/data/topics/" + Rest.encode(topic) + "/writings", Map.of("records", request));
+        if (!(response instanceof Map<?, ?> fields && fields.get("records") instanceof List<?> written && !written.isEmpty())) {
             throw new IOException("the node returned no serialized records; it may run an earlier version");
         }
         for (int i = 0; i < written.size(); i++) {
-            Draft draft = drafts.get(i);
-            Map<?, ?> one = (Map<?, ?>) written.get(i);
-            if (one.get("problem") != null) {
-                throw new IOException(draft.what() + ": " + one.get("problem") + writer.before());
+            InputRecord input = records.get(i);
+            Map<?, ?> item = (Map<?, ?>) written.get(i);
+            if (item.get("problem") != null) {
+                throw new IOException(input.label() + ": " + item.get("problem") + writer.writtenSuffix());
             }
             List<Header> headers = new ArrayList<>();
-            if (one.get("headers") instanceof List<?> added) {
-                added.forEach(header -> headers.add(new RecordHeader(((Map<?, ?>) header).get("name").toString(), bytes(((Map<?, ?>) header).get("value")))));
+            if (item.get("headers") instanceof List<?> added) {
+                added.forEach(header -> headers.add(new RecordHeader(((Map<?, ?>) header).get("name").toString(), fromBase64(((Map<?, ?>) header).get("value")))));
             }
-            writer.write(draft.converted(keys ? bytes(one.get("key")) : draft.key(), values ? bytes(one.get("value")) : draft.value(), headers));
+            writer.write(input.withContent(keys ? fromBase64(item.get("key")) : input.key(), values ? fromBase64(item.get("value")) : input.value(), headers));
         }
     }
 
@@ -109,11 +109,11 @@ final class TopicConverters {
         return text == null ? null : new String(text, StandardCharsets.UTF_8);
     }
 
-    private static String text(byte[] bytes) {
+    private static String toBase64(byte[] bytes) {
         return bytes == null ? null : Base64.getEncoder().encodeToString(bytes);
     }
 
-    private static byte[] bytes(Object text) {
+    private static byte[] fromBase64(Object text) {
         return text == null ? null : Base64.getDecoder().decode(text.toString());
     }
 }

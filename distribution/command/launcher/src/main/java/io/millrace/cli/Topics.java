@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 final class Topics implements Runnable {
 
     private static final String SETTINGS = "A Kafka topic setting, such as retention.ms=7d, segment.bytes=64MiB or cleanup.policy=compact. Repeatable.";
-    private static final String SAME = "Alternative to the positional parameter.";
+    private static final String PARAMETER_ALTERNATIVE = "Alternative to the positional parameter.";
 
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec;
@@ -53,10 +53,10 @@ final class Topics implements Runnable {
             throw new CommandLine.ParameterException(command("list"), "--internal and --exclude-internal are mutually exclusive");
         }
         try (Admin admin = target.admin()) {
-            Set<String> names = new HashSet<>(Answers.of(admin.listTopics(new ListTopicsOptions().listInternal(internal)).names()));
+            Set<String> names = new HashSet<>(KafkaResults.await(admin.listTopics(new ListTopicsOptions().listInternal(internal)).names()));
             names.removeAll(internal ? Set.of() : target.unmarkedInternalTopics());
-            Map<String, TopicDescription> topics = new TreeMap<>(Answers.of(admin.describeTopics(names).allTopicNames()));
-            List<TopicPartition> partitions = topics.values().stream().flatMap(topic -> Offsets.led(topic).stream()).toList();
+            Map<String, TopicDescription> topics = new TreeMap<>(KafkaResults.await(admin.describeTopics(names).allTopicNames()));
+            List<TopicPartition> partitions = topics.values().stream().flatMap(topic -> Offsets.onlinePartitions(topic).stream()).toList();
             Offsets offsets = Offsets.of(admin);
             Map<TopicPartition, Long> beginning = offsets.beginning(partitions);
             Map<String, Long> records = new LinkedHashMap<>();
@@ -64,34 +64,34 @@ final class Topics implements Runnable {
             List<Map<String, Object>> rows = new ArrayList<>();
             topics.forEach((name, topic) -> rows.add(row("name", name, "partitions", topic.partitions().size(),
                     "replicas", topic.partitions().getFirst().replicas().size(), "records", records.getOrDefault(name, 0L))));
-            return output.rows(rows, Map.of("replicas", "REPLICATION FACTOR"), "name", "partitions", "replicas", "records");
+            return output.printTable(rows, Map.of("replicas", "REPLICATION FACTOR"), "name", "partitions", "replicas", "records");
         }
     }
 
     @Command(name = "create", mixinStandardHelpOptions = true, description = "Create topics.")
     int create(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
-            @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) List<String> options,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = PARAMETER_ALTERNATIVE) List<String> options,
             @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "Number of partitions (default: the cluster's num.partitions).") Integer partitions,
             @Option(names = {"-r", "--replicas", "--replication-factor"}, paramLabel = "N", description = "Replication factor (default: the cluster's default.replication.factor).") Short replicas,
             @Option(names = {"--set", "--config"}, paramLabel = "KEY=VALUE", description = SETTINGS) Map<String, String> settings,
             @Option(names = "--if-not-exists", description = "Do not fail if a topic already exists.") boolean lenient) throws IOException, InterruptedException {
-        List<String> names = KafkaSpelling.names(command("create"), "topic", parameters, options);
+        List<String> names = KafkaToolSyntax.names(command("create"), "topic", parameters, options);
         Map<String, String> configs = withoutUnits(command("create"), settings);
         try (Admin admin = target.admin()) {
             for (String name : names) {
                 NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas)).configs(configs);
-                String done = "created ";
+                String prefix = "created ";
                 try {
-                    Answers.of(admin.createTopics(List.of(topic)).all());
-                } catch (IOException failed) {
-                    if (!(failed.getCause() instanceof TopicExistsException)) {
-                        throw failed;
+                    KafkaResults.await(admin.createTopics(List.of(topic)).all());
+                } catch (IOException e) {
+                    if (!(e.getCause() instanceof TopicExistsException)) {
+                        throw e;
                     } else if (!lenient) {
-                        throw new IOException("topic " + name + " already exists", failed);
+                        throw new IOException("topic " + name + " already exists", e);
                     }
-                    done = "already exists: ";
+                    prefix = "already exists: ";
                 }
-                output.done(done + name, row("name", name, "created", done.startsWith("created")));
+                output.printResult(prefix + name, row("name", name, "created", prefix.startsWith("created")));
             }
         }
         return 0;
@@ -99,13 +99,13 @@ final class Topics implements Runnable {
 
     @Command(name = "describe", mixinStandardHelpOptions = true, description = "Show a topic's partitions and its non-default settings.")
     int describe(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
-            @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) String option,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = PARAMETER_ALTERNATIVE) String option,
             @Option(names = "--all-settings", description = "Include settings with default values.") boolean all) throws IOException, InterruptedException {
-        String name = KafkaSpelling.name(command("describe"), "topic", parameter, option);
+        String name = KafkaToolSyntax.name(command("describe"), "topic", parameter, option);
         try (Admin admin = target.admin()) {
-            TopicDescription topic = existing(admin, name);
-            Map<TopicPartition, Long> beginning = Offsets.of(admin).beginning(Offsets.led(topic));
-            Map<TopicPartition, Long> end = Offsets.of(admin).end(Offsets.led(topic));
+            TopicDescription topic = describeExisting(admin, name);
+            Map<TopicPartition, Long> beginning = Offsets.of(admin).beginning(Offsets.onlinePartitions(topic));
+            Map<TopicPartition, Long> end = Offsets.of(admin).end(Offsets.onlinePartitions(topic));
             List<Map<String, Object>> rows = new ArrayList<>();
             for (TopicPartitionInfo partition : topic.partitions()) {
                 TopicPartition key = new TopicPartition(name, partition.partition());
@@ -113,25 +113,25 @@ final class Topics implements Runnable {
                         "replicas", ids(partition.replicas()), "in_sync", ids(partition.isr()), "begin", beginning.get(key), "end", end.get(key)));
             }
             ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-            Config config = Answers.of(admin.describeConfigs(List.of(resource)).all()).get(resource);
+            Config config = KafkaResults.await(admin.describeConfigs(List.of(resource)).all()).get(resource);
             Map<String, Object> settings = new TreeMap<>();
             config.entries().stream().filter(entry -> all || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                     .forEach(entry -> settings.put(entry.name(), entry.value()));
             if (output.isJson()) {
-                return output.whole(row("name", name, "partitions", rows, "settings", settings));
+                return output.printJson(row("name", name, "partitions", rows, "settings", settings));
             }
             settings.forEach((key, value) -> System.out.println(key + "=" + value));
-            return output.rows(rows, Map.of("in_sync", "ISR", "begin", "START OFFSET", "end", "END OFFSET"), "partition", "leader", "replicas", "in_sync", "begin", "end");
+            return output.printTable(rows, Map.of("in_sync", "ISR", "begin", "START OFFSET", "end", "END OFFSET"), "partition", "leader", "replicas", "in_sync", "begin", "end");
         }
     }
 
     @Command(name = "alter", mixinStandardHelpOptions = true, description = "Change a topic's settings or add partitions.")
     int alter(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..1") String parameter,
-            @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) String option,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = PARAMETER_ALTERNATIVE) String option,
             @Option(names = {"-p", "--partitions"}, paramLabel = "N", description = "New number of partitions; it can only increase. Keys may then map to different partitions.") Integer partitions,
             @Option(names = {"--set", "--config"}, paramLabel = "KEY=VALUE", description = SETTINGS) Map<String, String> settings,
             @Option(names = {"--unset", "--delete-config"}, paramLabel = "KEY", description = "Reset a setting to its default. Repeatable.") List<String> unset) throws IOException, InterruptedException {
-        String name = KafkaSpelling.name(command("alter"), "topic", parameter, option);
+        String name = KafkaToolSyntax.name(command("alter"), "topic", parameter, option);
         Collection<AlterConfigOp> changes = new ArrayList<>();
         withoutUnits(command("alter"), settings).forEach((key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
         Optional.ofNullable(unset).orElse(List.of()).forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, null), AlterConfigOp.OpType.DELETE)));
@@ -139,40 +139,40 @@ final class Topics implements Runnable {
             throw new CommandLine.ParameterException(spec.commandLine(), "nothing to change; specify --partitions, --set or --unset");
         }
         try (Admin admin = target.admin()) {
-            existing(admin, name);
+            describeExisting(admin, name);
             if (changes.stream().anyMatch(change -> change.configEntry().name().equals("cleanup.policy") && !"compact".equals(change.configEntry().value()))) {
-                refuseInternal(target, List.of(name), "must stay compacted");
+                rejectInternal(target, List.of(name), "must stay compacted");
             }
             if (!changes.isEmpty()) {
-                Answers.of(admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes)).all());
+                KafkaResults.await(admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes)).all());
             }
             if (partitions != null) {
-                Answers.of(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
+                KafkaResults.await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
             }
-            return output.done("changed " + name, row("name", name, "changed", true));
+            return output.printResult("changed " + name, row("name", name, "changed", true));
         }
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete topics and all their records.")
     int delete(@Mixin KafkaTarget target, @Mixin Output output, @Parameters(paramLabel = "TOPIC", arity = "0..*") List<String> parameters,
-            @Option(names = "--topic", paramLabel = "TOPIC", description = SAME) List<String> options,
+            @Option(names = "--topic", paramLabel = "TOPIC", description = PARAMETER_ALTERNATIVE) List<String> options,
             @Option(names = "--if-exists", description = "Do not fail if a topic does not exist.") boolean lenient) throws IOException, InterruptedException {
-        List<String> names = KafkaSpelling.names(command("delete"), "topic", parameters, options);
+        List<String> names = KafkaToolSyntax.names(command("delete"), "topic", parameters, options);
         try (Admin admin = target.admin()) {
-            refuseInternal(target, names, "cannot be deleted");
+            rejectInternal(target, names, "cannot be deleted");
             for (String name : names) {
                 boolean deleted = true;
                 try {
-                    Answers.of(admin.deleteTopics(List.of(name)).all());
-                } catch (IOException failed) {
+                    KafkaResults.await(admin.deleteTopics(List.of(name)).all());
+                } catch (IOException e) {
                     deleted = false;
-                    if (!(failed.getCause() instanceof UnknownTopicOrPartitionException)) {
-                        throw failed;
+                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                        throw e;
                     } else if (!lenient) {
-                        throw Answers.absent("topic", name, Answers.of(admin.listTopics().names()));
+                        throw KafkaResults.notFound("topic", name, KafkaResults.await(admin.listTopics().names()));
                     }
                 }
-                output.done((deleted ? "deleted " : "does not exist: ") + name, row("name", name, "deleted", deleted));
+                output.printResult((deleted ? "deleted " : "does not exist: ") + name, row("name", name, "deleted", deleted));
             }
         }
         return 0;
@@ -182,7 +182,7 @@ final class Topics implements Runnable {
         return spec.subcommands().get(name);
     }
 
-    private static void refuseInternal(KafkaTarget target, List<String> names, String rule) throws IOException {
+    private static void rejectInternal(KafkaTarget target, List<String> names, String rule) throws IOException {
         Optional<String> internal = target.unmarkedInternalTopics().stream().filter(names::contains).findFirst();
         if (internal.isPresent()) {
             throw new IOException("topic " + internal.get() + " holds Millrace's internal state, such as connectors and their offsets, and " + rule);
@@ -202,14 +202,14 @@ final class Topics implements Runnable {
         return plain;
     }
 
-    static TopicDescription existing(Admin admin, String name) throws IOException, InterruptedException {
+    static TopicDescription describeExisting(Admin admin, String name) throws IOException, InterruptedException {
         try {
-            return Answers.of(admin.describeTopics(List.of(name)).allTopicNames()).get(name);
-        } catch (IOException failed) {
-            if (failed.getCause() instanceof UnknownTopicOrPartitionException) {
-                throw Answers.absent("topic", name, Answers.of(admin.listTopics().names()));
+            return KafkaResults.await(admin.describeTopics(List.of(name)).allTopicNames()).get(name);
+        } catch (IOException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                throw KafkaResults.notFound("topic", name, KafkaResults.await(admin.listTopics().names()));
             }
-            throw failed;
+            throw e;
         }
     }
 

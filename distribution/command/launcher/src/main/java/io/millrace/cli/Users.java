@@ -1,7 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.cli.acl.AclNames;
-import io.millrace.cli.acl.AclText;
+import io.millrace.cli.acl.AclFormatter;
 import io.millrace.cli.record.Printable;
 import io.millrace.cli.security.Passwords;
 import java.io.BufferedReader;
@@ -39,32 +39,32 @@ final class Users implements Runnable {
     }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "List users. On a terminal, also shows their ACLs. Super users need no ACLs.")
-    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = "--rights", description = "Show the ACLs even if the output is redirected.") boolean rights)
+    int list(@Mixin KafkaTarget target, @Mixin Output output, @Option(names = "--rights", description = "Show the ACLs even if the output is redirected.") boolean showAcls)
             throws IOException, InterruptedException {
         // Scripts read one name from each line.
-        boolean namesOnly = !rights && !output.isJson() && !Terminal.showsOutput();
-        List<String> names = ((List<?>) target.ownNode().get("/users")).stream().map(String::valueOf).toList();
+        boolean namesOnly = !showAcls && !output.isJson() && !Terminal.isOutputTerminal();
+        List<String> names = ((List<?>) target.node().get("/users")).stream().map(String::valueOf).toList();
         Collection<AclBinding> acls = namesOnly || names.isEmpty() ? null : acls(target);
         int width = names.stream().mapToInt(String::length).max().orElse(0);
         List<Map<String, Object>> rows = new ArrayList<>();
         for (String name : names) {
-            List<AclBinding> own = acls == null ? null : acls.stream().filter(acl -> Set.of("User:" + name, "User:*").contains(acl.entry().principal())).toList();
+            List<AclBinding> userAcls = acls == null ? null : acls.stream().filter(acl -> Set.of("User:" + name, "User:*").contains(acl.entry().principal())).toList();
             if (output.isJson()) {
-                rows.add(Topics.row("name", name, "acls", own == null ? null : AclText.rows(own)));
+                rows.add(Topics.row("name", name, "acls", userAcls == null ? null : AclFormatter.rows(userAcls)));
             } else {
                 // Not a table, which would truncate the ACLs on a terminal.
-                System.out.println(Printable.of(own == null ? name : name + " ".repeat(width - name.length() + 2) + (own.isEmpty() ? "no ACLs, so no permissions unless in super.users" : AclText.summary(own))));
+                System.out.println(Printable.of(userAcls == null ? name : name + " ".repeat(width - name.length() + 2) + (userAcls.isEmpty() ? "no ACLs, so no permissions unless in super.users" : AclFormatter.summary(userAcls))));
             }
         }
-        return output.isJson() ? output.whole(rows) : 0;
+        return output.isJson() ? output.printJson(rows) : 0;
     }
 
     /** @return null if the ACLs cannot be read, as when only the REST port is reachable; the names are still listed */
     private static Collection<AclBinding> acls(KafkaTarget target) throws InterruptedException {
-        try (Admin admin = target.ownAdmin()) {
-            return Acls.all(admin);
-        } catch (IOException failed) {
-            System.err.println("warning: cannot list ACLs: " + failed.getMessage());
+        try (Admin admin = target.nodeAdmin()) {
+            return Acls.describeAll(admin);
+        } catch (IOException e) {
+            System.err.println("warning: cannot list ACLs: " + e.getMessage());
             return null;
         }
     }
@@ -77,7 +77,7 @@ final class Users implements Runnable {
             List<String> readable,
             @Option(names = "--write", paramLabel = "TOPIC", description = "Allow writing to and creating the topic. Same format as --read.") List<String> writable,
             @Option(names = "--transactional-id", paramLabel = "ID", split = ",", description = "Allow transactions with this transactional id. Same format as --read.") List<String> ids,
-            @Option(names = "--password-stdin", description = "Read the password from the first line of standard input.") boolean given)
+            @Option(names = "--password-stdin", description = "Read the password from the first line of standard input.") boolean passwordFromStdin)
             throws IOException, InterruptedException {
         List<String> read;
         List<String> write;
@@ -87,22 +87,22 @@ final class Users implements Runnable {
             write = AclNames.topics(writable == null ? List.of() : writable);
             transactions = Stream.ofNullable(ids).flatMap(List::stream).map(id -> new AclBinding(AclNames.resource(ResourceType.TRANSACTIONAL_ID, id.strip(), null),
                     new AccessControlEntry("User:" + name, "*", AclOperation.WRITE, AclPermissionType.ALLOW))).toList();
-        } catch (IllegalArgumentException wrong) {
-            throw new CommandLine.ParameterException(spec.subcommands().get("add"), wrong.getMessage(), wrong);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.ParameterException(spec.subcommands().get("add"), e.getMessage(), e);
         }
-        String password = given ? new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine() : Passwords.random();
+        String password = passwordFromStdin ? new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine() : Passwords.random();
         if (password == null || password.isBlank()) {
             throw new IOException("no password on standard input; pass it like this: echo PASSWORD | millrace user add " + name + " --password-stdin");
         }
-        Rest node = target.ownNode();
+        Rest node = target.node();
         // Done first, so that a failure cannot leave a user with a new password that was never printed.
         if (!transactions.isEmpty()) {
-            try (Admin admin = target.ownAdmin()) {
+            try (Admin admin = target.nodeAdmin()) {
                 Acls.create(admin, transactions);
             }
         }
         node.sendJson("PUT", "/users/" + Rest.encode(name), Map.of("password", password, "read", read, "write", write));
-        System.out.println(given ? "user " + name + " can now authenticate" : "user " + name + " has the password " + password);
+        System.out.println(passwordFromStdin ? "user " + name + " can now authenticate" : "user " + name + " has the password " + password);
         return 0;
     }
 

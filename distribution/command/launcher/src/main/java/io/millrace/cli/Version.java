@@ -11,7 +11,7 @@ final class Version implements Runnable {
 
     @Override
     public void run() {
-        output.done(text(), Topics.row("version", number(), "java", Runtime.version()));
+        output.printResult(text(), Topics.row("version", number(), "java", Runtime.version()));
     }
 
     private static String number() {

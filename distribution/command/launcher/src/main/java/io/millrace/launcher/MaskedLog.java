@@ -32,7 +32,7 @@ final class MaskedLog extends EncoderBase<ILoggingEvent> {
 
     /** Installs the mask whenever its service is registered. Does nothing unless logback is the logging backend. */
     @SuppressWarnings("unchecked") // The service's contract.
-    static void follow(BundleContext framework) {
+    static void installOnRegistration(BundleContext framework) {
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers)) {
             return;
         }
@@ -42,8 +42,8 @@ final class MaskedLog extends EncoderBase<ILoggingEvent> {
                     install(loggers, (UnaryOperator<String>) framework.getService(event.getServiceReference()));
                 }
             }, MASK);
-        } catch (InvalidSyntaxException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -51,8 +51,8 @@ final class MaskedLog extends EncoderBase<ILoggingEvent> {
         for (Logger logger : loggers.getLoggerList()) {
             logger.iteratorForAppenders().forEachRemaining(appender -> {
                 if (appender instanceof OutputStreamAppender<ILoggingEvent> stream) {
-                    Encoder<ILoggingEvent> present = stream.getEncoder();
-                    MaskedLog masked = new MaskedLog(present instanceof MaskedLog old ? old.encoder : present, mask);
+                    Encoder<ILoggingEvent> current = stream.getEncoder();
+                    MaskedLog masked = new MaskedLog(current instanceof MaskedLog old ? old.encoder : current, mask);
                     masked.start();
                     stream.setEncoder(masked);
                 }

@@ -103,7 +103,7 @@ public final class Platform {
                 framework.init();
                 data.begun();
                 LogLevels.offer(framework.getBundleContext());
-                MaskedLog.follow(framework.getBundleContext());
+                MaskedLog.installOnRegistration(framework.getBundleContext());
                 Map<Boolean, List<BundleFile>> byNeed = files.stream().collect(Collectors.partitioningBy(file -> file.level() <= LAST_REQUIRED_LEVEL));
                 List<BundleFile> required = WorkerEnvironment.withClientClasses(byNeed.get(true), options, values, data.framework());
                 Platform platform = new Platform(options, values, data, framework, install(framework, required), byNeed.get(false));
@@ -129,7 +129,7 @@ public final class Platform {
         if (options.isRemote()) {
             configuration.passOver(SystemBundles.brokerKeys(options.home()).keySet(), "these broker settings are ignored because this node runs no broker");
         }
-        configuration.apply(options.data().toString(), OwnPorts.of(options.data(), options.overrides().containsKey(Options.JOIN)));
+        configuration.apply(options.data().toString(), AutoAssignedPorts.of(options.data(), options.overrides().containsKey(Options.JOIN)));
         etc.apply(configuration);
         if (options.overrides().containsKey(Options.WORKER)) {
             WorkerEnvironment.adoptSystemProperties();

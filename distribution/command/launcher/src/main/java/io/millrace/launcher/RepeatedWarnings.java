@@ -16,27 +16,27 @@ public final class RepeatedWarnings extends Filter<ILoggingEvent> {
 
     private static final String CLIENTS = "org.apache.kafka.clients.";
     /** The parts of a message that vary between clients and attempts. */
-    private static final Pattern CIRCUMSTANCES = Pattern.compile("^(\\[[^]]*] )+|-?\\d+");
+    private static final Pattern VARIABLE_PARTS = Pattern.compile("^(\\[[^]]*] )+|-?\\d+");
     private static final long MINUTE_MILLIS = 60_000;
-    private static final int MOST_KINDS = 200;
+    private static final int MAX_DISTINCT_MESSAGES = 200;
 
-    private final Map<String, Long> passed = new HashMap<>();
+    private final Map<String, Long> lastLoggedAt = new HashMap<>();
 
     @Override
     public FilterReply decide(ILoggingEvent event) {
         if (!event.getLevel().isGreaterOrEqual(Level.WARN) || !event.getLoggerName().startsWith(CLIENTS)) {
             return FilterReply.NEUTRAL;
         }
-        String kind = CIRCUMSTANCES.matcher(event.getFormattedMessage()).replaceAll("");
-        synchronized (passed) {
-            Long last = passed.get(kind);
+        String normalized = VARIABLE_PARTS.matcher(event.getFormattedMessage()).replaceAll("");
+        synchronized (lastLoggedAt) {
+            Long last = lastLoggedAt.get(normalized);
             if (last != null && event.getTimeStamp() - last < MINUTE_MILLIS) {
                 return FilterReply.DENY;
             }
-            if (passed.size() == MOST_KINDS) {
-                passed.clear();
+            if (lastLoggedAt.size() == MAX_DISTINCT_MESSAGES) {
+                lastLoggedAt.clear();
             }
-            passed.put(kind, event.getTimeStamp());
+            lastLoggedAt.put(normalized, event.getTimeStamp());
             return FilterReply.NEUTRAL;
         }
     }

@@ -17,26 +17,26 @@ import java.util.regex.Pattern;
  * @param rawSettings as written in the file
  * @param settings translated for this node, with variables resolved
  */
-record WorkerFile(Path file, Map<String, String> written, Map<String, String> settings) {
+record WorkerFile(Path file, Map<String, String> rawSettings, Map<String, String> settings) {
 
-    private static final List<String> NEEDED =
+    private static final List<String> REQUIRED =
             List.of("group.id", "config.storage.topic", "offset.storage.topic", "status.storage.topic");
     /** REST authentication of Confluent's workers, and all other settings for listeners, extensions or TLS. */
-    private static final Pattern PROTECTS = Pattern.compile("authentication\\..*|rest\\.servlet\\.initializor\\.classes"
+    private static final Pattern SECURITY_SETTING = Pattern.compile("authentication\\..*|rest\\.servlet\\.initializor\\.classes"
             + "|(admin\\.)?listeners\\..*|rest\\.extension.*|security\\..*");
 
     static WorkerFile read(Path file, WorkerClassPath classes) throws StartFailure {
         if (!Files.isRegularFile(file)) {
             throw new StartFailure(file + " is not a file; pass the worker's properties file to --connect-distributed");
         }
-        Map<String, String> written = new TreeMap<>();
+        Map<String, String> rawSettings = new TreeMap<>();
         try {
-            TextFile.read(file).properties().forEach((key, value) -> written.put(key.strip(), value));
-        } catch (IOException | IllegalArgumentException unreadable) {
-            throw new StartFailure("cannot read " + file + ": " + unreadable.getMessage(), unreadable);
+            TextFile.read(file).properties().forEach((key, value) -> rawSettings.put(key.strip(), value));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StartFailure("cannot read " + file + ": " + e.getMessage(), e);
         }
-        Map<String, String> settings = new WorkerVariables(file.toString(), written, classes).resolved();
-        List<String> missing = NEEDED.stream().filter(key -> settings.getOrDefault(key, "").isBlank()).toList();
+        Map<String, String> settings = new WorkerVariables(file.toString(), rawSettings, classes).resolveAll();
+        List<String> missing = REQUIRED.stream().filter(key -> settings.getOrDefault(key, "").isBlank()).toList();
         if (!missing.isEmpty()) {
             throw new StartFailure(file + " is not the configuration of a distributed Kafka Connect worker: it is missing " + String.join(", ", missing)
                     + (settings.containsKey("offset.storage.file.filename") ? "; put the connectors of a standalone worker into etc/connectors and start with --kafka" : ""));
@@ -45,40 +45,40 @@ record WorkerFile(Path file, Map<String, String> written, Map<String, String> se
         settings.putIfAbsent("bootstrap.servers", "localhost:9092");
         settings.putIfAbsent("exactly.once.source.support", "disabled");
         WorkerListeners.translate(file.toString(), settings);
-        return new WorkerFile(file, written, settings);
+        return new WorkerFile(file, rawSettings, settings);
     }
 
     void apply(Configuration configuration) throws StartFailure {
         Map<String, String> known = new TreeMap<>();
-        List<String> others = new ArrayList<>();
+        List<String> unsupported = new ArrayList<>();
         settings.forEach((key, value) -> {
             if (configuration.isKnown(key)) {
                 known.put(key, value);
             } else {
-                others.add(key);
+                unsupported.add(key);
             }
         });
-        List<String> protecting = others.stream().filter(key -> PROTECTS.matcher(key).matches())
+        List<String> unsupportedSecurity = unsupported.stream().filter(key -> SECURITY_SETTING.matcher(key).matches())
                 .filter(key -> !settings.get(key).isBlank() && !settings.get(key).strip().equalsIgnoreCase("none"))
                 .toList();
-        if (!protecting.isEmpty()) {
-            throw new StartFailure(file + ": " + String.join(", ", protecting) + " is not supported, and without it the"
+        if (!unsupportedSecurity.isEmpty()) {
+            throw new StartFailure(file + ": " + String.join(", ", unsupportedSecurity) + " is not supported, and without it the"
                     + " node would be less secure than the worker; see docs/on-your-kafka.md for the supported settings");
         }
         try {
             configuration.apply(file.toString(), known);
-        } catch (StartFailure refused) {
-            throw new StartFailure(withVariables(refused.getMessage()));
+        } catch (StartFailure e) {
+            throw new StartFailure(withVariables(e.getMessage()));
         }
-        if (!others.isEmpty()) {
-            configuration.warn(file + ": these worker settings do not apply to Millrace and are ignored: " + String.join(", ", others));
+        if (!unsupported.isEmpty()) {
+            configuration.warn(file + ": these worker settings do not apply to Millrace and are ignored: " + String.join(", ", unsupported));
         }
     }
 
     /** Replaces resolved values in a message by their variables, because the values may be secrets. */
     private String withVariables(String message) {
         String shown = message;
-        for (Map.Entry<String, String> setting : written.entrySet()) {
+        for (Map.Entry<String, String> setting : rawSettings.entrySet()) {
             String value = settings.get(setting.getKey());
             if (value != null && !value.equals(setting.getValue())) {
                 shown = shown.replace(setting.getKey() + "=" + value.strip(), setting.getKey() + "=" + setting.getValue());

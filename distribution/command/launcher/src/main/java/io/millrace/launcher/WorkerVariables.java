@@ -24,11 +24,11 @@ final class WorkerVariables {
 
     private static final String PROVIDERS = "config.providers";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}:]*):[^}]*}");
-    private static final String KAFKAS = "org.apache.kafka.common.config.provider.";
+    private static final String PROVIDER_PACKAGE = "org.apache.kafka.common.config.provider.";
     /** The providers that need no class setting. */
-    private static final Map<String, String> BUILT_IN = Map.of("file", KAFKAS + "FileConfigProvider",
-            "env", KAFKAS + "EnvVarConfigProvider", "dir", KAFKAS + "DirectoryConfigProvider",
-            "directory", KAFKAS + "DirectoryConfigProvider");
+    private static final Map<String, String> BUILT_IN = Map.of("file", PROVIDER_PACKAGE + "FileConfigProvider",
+            "env", PROVIDER_PACKAGE + "EnvVarConfigProvider", "dir", PROVIDER_PACKAGE + "DirectoryConfigProvider",
+            "directory", PROVIDER_PACKAGE + "DirectoryConfigProvider");
 
     private final String source;
     private final Map<String, String> settings;
@@ -41,7 +41,7 @@ final class WorkerVariables {
     }
 
     /** @throws StartFailure naming a variable that has no value */
-    Map<String, String> resolved() throws StartFailure {
+    Map<String, String> resolveAll() throws StartFailure {
         List<String> listed = Stream.of(settings.getOrDefault(PROVIDERS, "").split(",")).map(String::strip).toList();
         Set<String> used = new TreeSet<>();
         for (Map.Entry<String, String> setting : settings.entrySet()) {

@@ -31,12 +31,12 @@ class MentionedCommandsTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern COMMAND = Pattern.compile("(?:^|[\\s(/])millrace ([a-z][^)]*)");
     /** A command quoted in a message. A concatenated expression in it counts as one argument. */
-    private static final Pattern ADVISED = Pattern.compile("'(millrace [^'\\n]*)'");
+    private static final Pattern QUOTED_COMMAND = Pattern.compile("'(millrace [^'\\n]*)'");
     /** Options of Kafka's tools, which the docs also mention, and of the demo, which parses its own. */
     private static final Set<String> FOREIGN = Set.of("--entity-type", "--expire", "--throttle", "--verify", "--swap", "--postgres", "--nodes");
 
-    private static Stream<String> read(String folder, Predicate<String> file) throws IOException {
-        try (Stream<Path> files = Files.walk(PROJECT.resolve(folder), folder.equals(".") ? 1 : Integer.MAX_VALUE)) {
+    private static Stream<String> read(String directory, Predicate<String> file) throws IOException {
+        try (Stream<Path> files = Files.walk(PROJECT.resolve(directory), directory.equals(".") ? 1 : Integer.MAX_VALUE)) {
             return files.filter(path -> file.test(path.toString())).map(path -> {
                 try {
                     return Files.readString(path);
@@ -54,10 +54,10 @@ class MentionedCommandsTest {
     }
 
     /** @return the parse errors, except for missing parameters, which prose may omit; empty if there are none */
-    private static String fault(String words) {
+    private static String parseErrors(String arguments) {
         CommandLine line = new CommandLine(new Main());
         collectErrors(line);
-        return Stream.iterate(line.parseArgs(words.split(" ")), Objects::nonNull, ParseResult::subcommand).map(ParseResult::errors).flatMap(List::stream).filter(error -> !(error instanceof MissingParameterException)).map(Exception::getMessage)
+        return Stream.iterate(line.parseArgs(arguments.split(" ")), Objects::nonNull, ParseResult::subcommand).map(ParseResult::errors).flatMap(List::stream).filter(error -> !(error instanceof MissingParameterException)).map(Exception::getMessage)
                 .collect(Collectors.joining(", "));
     }
 
@@ -66,28 +66,28 @@ class MentionedCommandsTest {
         command.getSubcommands().values().forEach(MentionedCommandsTest::collectErrors);
     }
 
-    private static List<String> faults(Stream<String> commands) {
+    private static List<String> invalidCommands(Stream<String> commands) {
         List<String> found = commands.flatMap(code -> COMMAND.matcher(code).results()).map(command -> command.group(1)).distinct().toList();
         assertThat(found).hasSizeGreaterThan(10);
-        return found.stream().filter(words -> !fault(words).isEmpty()).map(words -> "millrace " + words + ": " + fault(words)).toList();
+        return found.stream().filter(arguments -> !parseErrors(arguments).isEmpty()).map(arguments -> "millrace " + arguments + ": " + parseErrors(arguments)).toList();
     }
 
     @Test
-    void pagesNameCommandsThatThereAre() throws IOException {
-        assertThat(faults(code().stream())).isEmpty();
-        assertThat(fault("topic lst")).as("an unknown command").isNotEmpty();
-        assertThat(fault("topic list --jsn")).as("an unknown option").isNotEmpty();
-        assertThat(fault("job delete")).as("a missing parameter").isEmpty();
+    void commandsInTheDocsExist() throws IOException {
+        assertThat(invalidCommands(code().stream())).isEmpty();
+        assertThat(parseErrors("topic lst")).as("an unknown command").isNotEmpty();
+        assertThat(parseErrors("topic list --jsn")).as("an unknown option").isNotEmpty();
+        assertThat(parseErrors("job delete")).as("a missing parameter").isEmpty();
     }
 
     @Test
-    void messagesNameCommandsThatThereAre() throws IOException {
-        assertThat(faults(read("", name -> name.contains("/src/main/java/") && name.endsWith(".java")).flatMap(source -> ADVISED.matcher(source).results())
-                .map(advised -> advised.group(1).replaceAll("\" \\+ [^\"]*(\" \\+ |\"|$)|%(1\\$)?s", "NAME")))).isEmpty();
+    void commandsInMessagesExist() throws IOException {
+        assertThat(invalidCommands(read("", name -> name.contains("/src/main/java/") && name.endsWith(".java")).flatMap(source -> QUOTED_COMMAND.matcher(source).results())
+                .map(quoted -> quoted.group(1).replaceAll("\" \\+ [^\"]*(\" \\+ |\"|$)|%(1\\$)?s", "NAME")))).isEmpty();
     }
 
     @Test
-    void pagesNameOptionsThatThereAre() throws IOException {
+    void optionsInTheDocsExist() throws IOException {
         Set<String> options = new TreeSet<>(FOREIGN);
         collect(new CommandLine(new Main()), options);
         assertThat(code().stream().filter(code -> code.startsWith("--")).map(code -> code.split("[ =]")[0])).hasSizeGreaterThan(20).isSubsetOf(options);

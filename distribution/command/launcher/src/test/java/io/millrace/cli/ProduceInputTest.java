@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.cli.record.Draft;
-import io.millrace.cli.record.Form;
+import io.millrace.cli.record.InputRecord;
+import io.millrace.cli.record.SerdeType;
 import io.millrace.cli.record.JsonRecords;
 import io.millrace.cli.record.KeySeparator;
-import io.millrace.cli.record.RecordText;
+import io.millrace.cli.record.RecordFormatter;
 import io.millrace.testing.Seed;
 import io.millrace.testing.Suite;
 import java.io.ByteArrayInputStream;
@@ -56,16 +56,16 @@ class ProduceInputTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-16LE, true", "UTF-16BE, true", "UTF-32LE, true", "UTF-32BE, true", "UTF-8, true", "UTF-16LE, false", "UTF-16BE, false"})
-    void unicodeBecomesUtf8(String encoding, boolean hasMark) throws Exception {
+    void unicodeBecomesUtf8(String encoding, boolean hasBom) throws Exception {
         String faces = "\ud83d\ude00".repeat(9000);
-        byte[] text = ((hasMark ? "\ufeff" : "") + "{\"a\":1}\r\n\u010a\u0a0d" + faces + "\r\n").getBytes(Charset.forName(encoding));
+        byte[] text = ((hasBom ? "\ufeff" : "") + "{\"a\":1}\r\n\u010a\u0a0d" + faces + "\r\n").getBytes(Charset.forName(encoding));
         assertThat(values(text)).containsExactly("{\"a\":1}", "\u010a\u0a0d" + faces);
     }
 
     @Test
     void otherBytesStayAsTheyAre() throws Exception {
         assertThat(read("Z\u00fcrich\n".getBytes(ISO_8859_1)).getFirst().value()).isEqualTo("Z\u00fcrich".getBytes(ISO_8859_1));
-        assertThat(read(new byte[] {-1, -2, '\r', 0}, "--encoding", "binary")).singleElement().extracting(Draft::value).isEqualTo(new byte[] {-1, -2, '\r', 0});
+        assertThat(read(new byte[] {-1, -2, '\r', 0}, "--encoding", "binary")).singleElement().extracting(InputRecord::value).isEqualTo(new byte[] {-1, -2, '\r', 0});
         assertThat(values("Z\u00fcrich\n".getBytes(ISO_8859_1), "--encoding", "latin1")).containsExactly("Z\u00fcrich");
         assertThatThrownBy(() -> read(new byte[] {-1, -2, 'a', 0, 'b'})).hasMessageContainingAll("UTF-16LE", "--encoding");
     }
@@ -86,21 +86,21 @@ class ProduceInputTest {
 
     @Test
     void aKeySeparatorHasTheEscapesOfKcat() {
-        Draft split = new KeySeparator("\\t").split("line 1", bytes("a\t1\t2"));
+        InputRecord split = new KeySeparator("\\t").split("line 1", bytes("a\t1\t2"));
         assertThat(List.of(split.key(), split.value())).containsExactly(bytes("a"), bytes("1\t2"));
         assertThat(KeySeparator.unescape("\\xff\\q\u00e4\\")).containsExactly(0xff, '\\', 'q', 0xc3, 0xa4, '\\');
     }
 
     @Test
-    void whateverConsumePrintsIsReadBackExactly() throws Exception {
+    void theOutputOfConsumeRoundTrips() throws Exception {
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         StringBuilder printed = new StringBuilder();
         for (int i = 0; i < 500; i++) {
             RecordHeaders headers = new RecordHeaders();
-            random.ints(random.nextInt(4), 0, 3).forEach(name -> headers.add(List.of("", "a", "\u00e4\n").get(name), anything()));
-            records.add(new ConsumerRecord<>("source", random.nextInt(5), i, random.nextLong(Long.MAX_VALUE), TimestampType.CREATE_TIME, 0, 0, anything(), anything(), headers,
+            random.ints(random.nextInt(4), 0, 3).forEach(name -> headers.add(List.of("", "a", "\u00e4\n").get(name), randomBytes()));
+            records.add(new ConsumerRecord<>("source", random.nextInt(5), i, random.nextLong(Long.MAX_VALUE), TimestampType.CREATE_TIME, 0, 0, randomBytes(), randomBytes(), headers,
                     Optional.empty()));
-            printed.append(Json.line(new RecordText(null, Form.TEXT, Form.TEXT, false).fields(records.getLast()))).append('\n');
+            printed.append(Json.line(new RecordFormatter(null, SerdeType.TEXT, SerdeType.TEXT, false).fields(records.getLast()))).append('\n');
         }
         assertThat(read(bytes(printed.toString()))).zipSatisfy(records, (copy, original) -> {
             assertThat(copy.key()).isEqualTo(original.key());
@@ -111,7 +111,7 @@ class ProduceInputTest {
         });
     }
 
-    private byte[] anything() {
+    private byte[] randomBytes() {
         byte[] noise = new byte[random.nextInt(12)];
         random.nextBytes(noise);
         return switch (random.nextInt(5)) {
@@ -124,7 +124,7 @@ class ProduceInputTest {
     }
 
     @Test
-    void aUsersOwnJsonStaysAValueUnlessTheInputIsNamed() throws Exception {
+    void aUsersOwnJsonStaysAValueUnlessTheFormatIsSpecified() throws Exception {
         String line = "{\"key\":\"k\",\"value\":{\"amount\": 1.10, \"id\":12345678901234567890}}";
         assertThat(values(bytes(line))).containsExactly(line);
         assertThat(warnings.toString(UTF_8)).contains("--input json");
@@ -136,16 +136,16 @@ class ProduceInputTest {
         "{\"value\":\"a\",\"value_base64\":\"YQ==\"} | mutually exclusive", "{\"value_base64\":\"!\"} | not Base64", "{\"value\":\"\\ud83d\"} | surrogate",
         "{\"value\":\"v\",\"partition\":-1} | 'partition' must", "{\"value\":\"v\",\"timestamp\":1.5} | 'timestamp' must", "{\"value\":\"v\",\"headers\":{}} | must be a list",
         "{\"value\":\"v\"} {} | after the record", "{ | jq -c", "[] | JSON object"})
-    void aMalformedRecordIsRejectedByName(String line, String complaint) {
-        assertThatThrownBy(() -> read(bytes("{\"value\":null}\n" + line), "--input", "json")).hasMessageContainingAll("line 2", complaint);
+    void aMalformedRecordIsRejectedByName(String line, String expectedError) {
+        assertThatThrownBy(() -> read(bytes("{\"value\":null}\n" + line), "--input", "json")).hasMessageContainingAll("line 2", expectedError);
     }
 
     @Test
     void csvFollowsRfc4180() throws Exception {
-        List<Draft> rows = read(bytes("a,\"b,\"\"x\"\"\",c\r\n\"aaa\",\"b\r\nbb\",\"c\"\"cc\"\r\n, y ,#"), "--csv", "--key-column", "a");
+        List<InputRecord> rows = read(bytes("a,\"b,\"\"x\"\"\",c\r\n\"aaa\",\"b\r\nbb\",\"c\"\"cc\"\r\n, y ,#"), "--csv", "--key-column", "a");
         assertThat(rows).extracting(row -> new String(row.value(), UTF_8))
                 .containsExactly("{\"a\":\"aaa\",\"b,\\\"x\\\"\":\"b\\r\\nbb\",\"c\":\"c\\\"cc\"}", "{\"a\":\"\",\"b,\\\"x\\\"\":\" y \",\"c\":\"#\"}");
-        assertThat(rows).extracting(Draft::key).containsExactly(bytes("aaa"), null);
+        assertThat(rows).extracting(InputRecord::key).containsExactly(bytes("aaa"), null);
     }
 
     @ParameterizedTest
@@ -166,23 +166,23 @@ class ProduceInputTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"a,b/1,2/1,2,3 | row 3 has 3 fields", "a,b/1 | row 2 has 1 field", "a,b/1,\"2/3,4 | row 2 is not valid CSV", "a,a/1,2 | 'a' twice",
         "Title/a,b/1,2 | --skip-lines", "Title/Date/a;b/1;2 | --skip-lines", "Title,,/a,b,c | --skip-lines", "a,,b/1,2,3 | column 2", "a,b;c/1,2 | --delimiter", "/ | no CSV header"})
-    void csvThatWouldBeMisreadIsRejected(String lines, String complaint) {
-        assertThatThrownBy(() -> read(bytes(lines.replace('/', '\n')), "--csv")).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(complaint);
+    void csvThatWouldBeMisreadIsRejected(String lines, String expectedError) {
+        assertThatThrownBy(() -> read(bytes(lines.replace('/', '\n')), "--csv")).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(expectedError);
     }
 
     @Test
     void damagedInputIsReadOrRejectedButCrashesNothing() throws Exception {
-        String signs = ",;\t\"\r\n\\{}[]:0 \u00ff\u00fe\0";
+        String characters = ",;\t\"\r\n\\{}[]:0 \u00ff\u00fe\0";
         String[][] samples = {{"csv", "sep=,\nid,name\r\n1,\"a\"\"b\"\n2,c\n"},
             {"json", "{\"key_base64\":\"/w==\",\"value\":{\"a\":[1]},\"partition\":0,\"timestamp\":1,\"headers\":[{\"name\":\"n\",\"value\":null}]}\n"}};
         int rejected = 0;
         for (int i = 0; i < 400; i++) {
             byte[] damaged = bytes(samples[i % 2][1]);
-            random.ints(2, 0, damaged.length).forEach(at -> damaged[at] = (byte) signs.charAt(random.nextInt(signs.length())));
+            random.ints(2, 0, damaged.length).forEach(at -> damaged[at] = (byte) characters.charAt(random.nextInt(characters.length())));
             try {
                 read(damaged, "--input", samples[i % 2][0]);
-            } catch (IllegalArgumentException wrong) {
-                assertThat(wrong.getMessage()).containsPattern("row|line|header|input").doesNotContain("\n");
+            } catch (IllegalArgumentException e) {
+                assertThat(e.getMessage()).containsPattern("row|line|header|input").doesNotContain("\n");
                 rejected++;
             }
         }
@@ -194,25 +194,25 @@ class ProduceInputTest {
     }
 
     private List<String> values(byte[] input, String... options) throws IOException, InterruptedException {
-        return read(input, options).stream().map(draft -> new String(draft.value(), UTF_8)).toList();
+        return read(input, options).stream().map(record -> new String(record.value(), UTF_8)).toList();
     }
 
-    private List<Draft> read(byte[] input, String... options) throws IOException, InterruptedException {
-        List<Draft> drafts = new ArrayList<>();
-        CommandLine.populateCommand(new ProduceInput(), options).read(pieces(input), new JsonRecords(Form.TEXT, Form.TEXT), true, new ProduceInput.Sink() {
+    private List<InputRecord> read(byte[] input, String... options) throws IOException, InterruptedException {
+        List<InputRecord> records = new ArrayList<>();
+        CommandLine.populateCommand(new ProduceInput(), options).read(chunked(input), new JsonRecords(SerdeType.TEXT, SerdeType.TEXT), true, new ProduceInput.Sink() {
             @Override
-            public void line(String what, byte[] line) {
-                drafts.add(new Draft(what, null, line));
+            public void line(String label, byte[] line) {
+                records.add(new InputRecord(label, null, line));
             }
 
             @Override
-            public void row(Draft draft) {
-                drafts.add(draft);
+            public void row(InputRecord record) {
+                records.add(record);
             }
 
             @Override
-            public void record(Draft draft) {
-                drafts.add(draft);
+            public void record(InputRecord record) {
+                records.add(record);
             }
 
             @Override
@@ -220,10 +220,10 @@ class ProduceInputTest {
                 // Nothing is buffered here.
             }
         });
-        return drafts;
+        return records;
     }
 
-    private InputStream pieces(byte[] bytes) {
+    private InputStream chunked(byte[] bytes) {
         return new ByteArrayInputStream(bytes) {
             @Override
             public synchronized int read(byte[] into, int offset, int length) {

@@ -19,8 +19,8 @@ class ResetTargetTest {
     private static final TopicPartition LONG = new TopicPartition("orders", 1);
     private static final Map<TopicPartition, Long> ENDS = Map.of(SHORT, 3L, LONG, 10L);
 
-    private static ResetTarget parsed(String... words) {
-        return CommandLine.populateCommand(new ResetTarget(), words);
+    private static ResetTarget parsed(String... arguments) {
+        return CommandLine.populateCommand(new ResetTarget(), arguments);
     }
 
     @Test
@@ -31,7 +31,7 @@ class ResetTargetTest {
     }
 
     @Test
-    void anOffsetBeyondEveryPartitionIsRefused() {
+    void anOffsetBeyondEveryPartitionIsRejected() {
         for (long offset : new long[] {11, NOW.getEpochSecond(), NOW.toEpochMilli() * 1000}) {
             assertThatThrownBy(() -> ResetTarget.check(new Position.Offset(offset), ENDS, ENDS, NOW)).hasMessageContainingAll("offset " + offset, "highest is 10", "--to end");
         }
@@ -46,7 +46,7 @@ class ResetTargetTest {
     }
 
     @Test
-    void kafkasSpellingsKeepKafkasMeaning() {
+    void kafkasOptionsKeepTheirMeaning() {
         assertThat(parsed("--to-earliest").isDryRun()).isTrue();
         assertThat(parsed("--to-earliest", "--execute").isDryRun()).isFalse();
         assertThat(parsed("--to", "earliest").isDryRun()).isFalse();

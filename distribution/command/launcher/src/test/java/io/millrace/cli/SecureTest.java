@@ -27,14 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 class SecureTest {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final PrintStream standardOut = System.out;
     private final PrintStream standardError = System.err;
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
     @BeforeEach
-    void listen() {
+    void captureOutput() {
         System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
         System.setErr(System.out);
     }
@@ -48,20 +48,20 @@ class SecureTest {
     private int secure(String... more) {
         output.reset();
         String[] line = new String[5 + more.length];
-        System.arraycopy(new String[] {"secure", "--data", folder.resolve("data").toString(), "--etc", folder.resolve("etc").toString()}, 0, line, 0, 5);
+        System.arraycopy(new String[] {"secure", "--data", directory.resolve("data").toString(), "--etc", directory.resolve("etc").toString()}, 0, line, 0, 5);
         System.arraycopy(more, 0, line, 5, more.length);
         return Main.run(line);
     }
 
     private List<? extends Certificate> certificates(String file) throws Exception {
-        try (InputStream in = Files.newInputStream(folder.resolve("etc/tls").resolve(file))) {
+        try (InputStream in = Files.newInputStream(directory.resolve("etc/tls").resolve(file))) {
             return List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
         }
     }
 
     @Test
-    void aNodeIsClosedOnceAndRenewedAtWill() throws Exception {
-        Path settings = folder.resolve("etc/millrace.properties");
+    void securesANodeOnceAndRenewsItsCertificate() throws Exception {
+        Path settings = directory.resolve("etc/millrace.properties");
         Files.createDirectories(settings.getParent());
         Files.writeString(settings, "num.partitions=3");
         assertThat(secure("--host", "kafka.example.org")).isZero();
@@ -71,43 +71,43 @@ class SecureTest {
         node.verify(certificates("ca.crt").getFirst().getPublicKey());
         assertThat(node.getSubjectAlternativeNames().toString()).contains("localhost", "127.0.0.1", "kafka.example.org");
         String password = output.toString(StandardCharsets.UTF_8).replaceAll("(?s).*has the password (\\S+).*", "$1");
-        assertThat(Files.readString(folder.resolve("etc/tls/admin.properties"))).contains("password=\"" + password + "\"");
-        assertThat(Files.readString(folder.resolve("data/first-users.properties"))).doesNotContain(password);
+        assertThat(Files.readString(directory.resolve("etc/tls/admin.properties"))).contains("password=\"" + password + "\"");
+        assertThat(Files.readString(directory.resolve("data/first-users.properties"))).doesNotContain(password);
         for (String secret : List.of("etc/tls/ca.key", "etc/tls/node.key", "etc/tls/admin.properties", "data/first-users.properties")) {
-            assertThat(Files.getPosixFilePermissions(folder.resolve(secret))).as(secret).hasSize(2);
+            assertThat(Files.getPosixFilePermissions(directory.resolve(secret))).as(secret).hasSize(2);
         }
 
         assertThat(secure()).isEqualTo(1);
         assertThat(output.toString(StandardCharsets.UTF_8)).contains("already configures client connections", "--renew", "millrace user add");
-        Certificate authority = certificates("ca.crt").getFirst();
+        Certificate ca = certificates("ca.crt").getFirst();
         assertThat(secure("--renew")).isZero();
-        assertThat(certificates("ca.crt").getFirst()).isEqualTo(authority);
+        assertThat(certificates("ca.crt").getFirst()).isEqualTo(ca);
         X509Certificate renewed = (X509Certificate) certificates("node.crt").getFirst();
         assertThat(renewed).isNotEqualTo(node);
         assertThat(renewed.getSubjectAlternativeNames().toString()).as("names of the previous certificate").contains("kafka.example.org");
-        certificates("node.crt").getFirst().verify(authority.getPublicKey());
+        certificates("node.crt").getFirst().verify(ca.getPublicKey());
     }
 
     @Test
-    void whatTheNodeReadsBelongsToWhomItsDataBelongsTo() throws Exception {
+    void theNodesFilesGetTheOwnerOfItsDataDirectory() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can change a file's owner");
-        UserPrincipal service = folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
-        Path data = Files.createDirectory(folder.resolve("data"));
+        UserPrincipal service = directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+        Path data = Files.createDirectory(directory.resolve("data"));
         Files.setOwner(data, service);
         assertThat(secure()).isZero();
         assertThat(secure("--renew")).isZero();
         assertThat(Files.getOwner(data.resolve("first-users.properties"))).isEqualTo(service);
-        assertThat(Files.getOwner(folder.resolve("etc/tls/node.key"))).isEqualTo(service);
-        assertThat(Files.getOwner(folder.resolve("etc/tls/ca.key"))).as("owner of the CA key").isNotEqualTo(service);
+        assertThat(Files.getOwner(directory.resolve("etc/tls/node.key"))).isEqualTo(service);
+        assertThat(Files.getOwner(directory.resolve("etc/tls/ca.key"))).as("owner of the CA key").isNotEqualTo(service);
     }
 
     @Test
-    void aFurtherNodeGetsACertificateAndNoMoreSecretsThanItNeeds() throws Exception {
-        Path out = folder.resolve("node-b");
+    void anAdditionalNodeGetsACertificateButNotTheCaKey() throws Exception {
+        Path out = directory.resolve("node-b");
         assertThat(secure("--node", "b.example.org", "--out", out.toString())).isEqualTo(1);
         assertThat(output.toString(StandardCharsets.UTF_8)).contains("run 'millrace secure --node NAME' first");
         assertThat(secure("--node", "a.example.org")).isZero();
-        assertThat(TextFile.read(folder.resolve("etc/millrace.properties")).properties()).containsAllEntriesOf(Map.of("listen", "0.0.0.0:9092", "advertised.listen",
+        assertThat(TextFile.read(directory.resolve("etc/millrace.properties")).properties()).containsAllEntriesOf(Map.of("listen", "0.0.0.0:9092", "advertised.listen",
                 "a.example.org:9092", "cluster.listen", "0.0.0.0:9094"));
         assertThat(secure("--out", out.toString())).as("--node is missing").isEqualTo(2);
 
@@ -129,9 +129,9 @@ class SecureTest {
     }
 
     @Test
-    void withoutAnAuthorityNothingIsRenewed() throws IOException {
+    void renewFailsWithoutACa() throws IOException {
         assertThat(secure("--renew")).isEqualTo(1);
         assertThat(output.toString(StandardCharsets.UTF_8)).contains("run 'millrace secure' without --renew first");
-        assertThat(folder.resolve("etc")).doesNotExist();
+        assertThat(directory.resolve("etc")).doesNotExist();
     }
 }

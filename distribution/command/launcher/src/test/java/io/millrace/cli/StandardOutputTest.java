@@ -44,7 +44,7 @@ class StandardOutputTest {
     }
 
     @Test
-    void aReaderThatHasLeftIsNoFailure() throws IOException {
+    void aBrokenPipeIsNotAFailure() throws IOException {
         Pipe pipe = Pipe.open();
         pipe.source().close();
         try (OutputStream broken = Channels.newOutputStream(pipe.sink())) {

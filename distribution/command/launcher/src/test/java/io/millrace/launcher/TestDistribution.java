@@ -3,7 +3,7 @@ package io.millrace.launcher;
 import io.millrace.api.broker.Broker;
 import io.millrace.launcher.fixture.FailingActivator;
 import io.millrace.launcher.fixture.ListeningBroker;
-import io.millrace.launcher.fixture.LookingActivator;
+import io.millrace.launcher.fixture.ResolutionCheckingActivator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ final class TestDistribution {
 
     /** One of the required bundles starts only if one above them is resolved by then. */
     TestDistribution withLookingAhead() throws IOException {
-        return bundle("30-kernel/looking.jar", "looking", null, null, LookingActivator.class, LookingActivator.class)
+        return bundle("30-kernel/looking.jar", "looking", null, null, ResolutionCheckingActivator.class, ResolutionCheckingActivator.class)
                 .bundle("50-streams/late.jar", "late", null, null, null);
     }
 

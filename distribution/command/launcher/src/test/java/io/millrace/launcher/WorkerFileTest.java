@@ -27,7 +27,7 @@ class WorkerFileTest {
             """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     static WorkerClassPath kafkaOnly(String classPath) throws StartFailure {
         try {
@@ -39,18 +39,18 @@ class WorkerFileTest {
     }
 
     private WorkerFile read(String text) throws IOException, StartFailure {
-        return WorkerFile.read(Files.writeString(folder.resolve("worker.properties"), text), kafkaOnly(null));
+        return WorkerFile.read(Files.writeString(directory.resolve("worker.properties"), text), kafkaOnly(null));
     }
 
     @Test
-    void whatTheFileDoesNotSayIsAsAWorkerHasIt() throws Exception {
+    void missingSettingsGetAWorkersDefaults() throws Exception {
         assertThat(read(DISTRIBUTED).settings()).containsEntry("bootstrap.servers", "localhost:9092").containsEntry("exactly.once.source.support", "disabled")
                 .containsEntry("group.id", "shop").doesNotContainKey("http.listen");
         assertThat(read(DISTRIBUTED + "exactly.once.source.support=enabled\n").settings()).containsEntry("exactly.once.source.support", "enabled");
     }
 
     @Test
-    void restIsWhereTheWorkerHadIt() throws Exception {
+    void restUsesTheWorkersListeners() throws Exception {
         assertThat(read(DISTRIBUTED + "listeners=HTTP://:8084\n").settings()).containsEntry("http.listen", "0.0.0.0:8084")
                 .doesNotContainKeys("listeners", "http.encrypt", "rest.listeners");
         assertThat(read(DISTRIBUTED + "listeners=HTTPS://[::1]:8443\n").settings()).containsEntry("http.listen", "[::1]:8443").containsEntry("http.encrypt", "true");
@@ -61,13 +61,13 @@ class WorkerFileTest {
     }
 
     @Test
-    void aListenerThatCannotBeReadFailsTheStart() {
+    void anInvalidListenerFailsTheStart() {
         assertThatThrownBy(() -> read(DISTRIBUTED + "listeners=http://:8083,ssl://:8443\n")).hasMessageContaining("listeners has 'ssl://:8443'");
         assertThatThrownBy(() -> read(DISTRIBUTED + "rest.advertised.listener=https\n")).hasMessageContaining("rest.advertised.listener=https");
     }
 
     @Test
-    void aProtectionThatCannotBeHonouredFailsTheStart() throws Exception {
+    void anUnsupportedSecuritySettingFailsTheStart() throws Exception {
         for (String line : List.of("authentication.method=BASIC", "rest.servlet.initializor.classes=a.B", "listeners.http.ssl.client.auth=required")) {
             WorkerFile file = read(DISTRIBUTED + line);
             assertThatThrownBy(() -> file.apply(new Configuration(Map.of()))).hasMessageContaining(line.substring(0, line.indexOf('=')) + " is not supported");
@@ -79,7 +79,7 @@ class WorkerFileTest {
 
     @Test
     void variablesAreReplacedInEverySetting() throws Exception {
-        Path values = Files.writeString(folder.resolve("values"), "group=billing\nport=8443\n");
+        Path values = Files.writeString(directory.resolve("values"), "group=billing\nport=8443\n");
         assertThat(read(DISTRIBUTED + PROVIDER + """
                 group.id=${vault:%1$s:group}
                 config.storage.topic=${vault:%1$s:group}-configs
@@ -91,18 +91,18 @@ class WorkerFileTest {
 
     @Test
     void aVariableWithoutAValueFailsTheStart() throws Exception {
-        Path values = Files.writeString(folder.resolve("values"), "group=billing\n");
+        Path values = Files.writeString(directory.resolve("values"), "group=billing\n");
         assertThatThrownBy(() -> read(DISTRIBUTED + PROVIDER + "group.id=${vault:" + values + ":grop}")).hasMessageContainingAll("group.id", ":grop}", "no value");
         assertThatThrownBy(() -> read(DISTRIBUTED + "group.id=${env:GROUP}")).hasMessageContaining("config.providers does not list env");
         assertThatThrownBy(() -> read(DISTRIBUTED + "config.providers=x\nconfig.providers.x.class=a.B\ngroup.id=${x:y}")).hasMessageContainingAll("a.B", "plugin.path");
-        Path allowed = Files.createDirectory(folder.resolve("allowed"));
+        Path allowed = Files.createDirectory(directory.resolve("allowed"));
         assertThatThrownBy(() -> read(DISTRIBUTED + PROVIDER + "config.providers.vault.param.allowed.paths=" + allowed + "\ngroup.id=${vault:" + values + ":group}"))
                 .hasMessageContaining("no value");
     }
 
     @Test
-    void aRefusedValueOfAVariableIsNotShown() throws Exception {
-        Path values = Files.writeString(folder.resolve("values"), "secret=canary\n");
+    void aRejectedValueOfAVariableIsNotShown() throws Exception {
+        Path values = Files.writeString(directory.resolve("values"), "secret=canary\n");
         WorkerFile file = read(DISTRIBUTED + PROVIDER + "session.timeout.ms=${vault:" + values + ":secret}");
         Configuration configuration = new Configuration(Map.of("session.timeout.ms", ConfigKey.parse("session.timeout.ms", "int | 1 | a limit")));
         assertThatThrownBy(() -> file.apply(configuration)).hasMessageContaining("session.timeout.ms=${vault:").hasMessageNotContaining("canary");
@@ -115,9 +115,9 @@ class WorkerFileTest {
     }
 
     @Test
-    void aFileOfSomethingElseIsRefusedWithWhatItLacks() {
+    void rejectsAnotherKindOfFileAndListsTheMissingSettings() {
         assertThatThrownBy(() -> read("bootstrap.servers=a:1\noffset.storage.file.filename=/tmp/o\n")).isInstanceOf(StartFailure.class)
                 .hasMessageContaining("group.id, config.storage.topic, offset.storage.topic, status.storage.topic").hasMessageContaining("etc/connectors");
-        assertThatThrownBy(() -> WorkerFile.read(folder.resolve("absent"), kafkaOnly(null))).isInstanceOf(StartFailure.class).hasMessageContaining("absent is not a file");
+        assertThatThrownBy(() -> WorkerFile.read(directory.resolve("absent"), kafkaOnly(null))).isInstanceOf(StartFailure.class).hasMessageContaining("absent is not a file");
     }
 }

@@ -85,24 +85,24 @@ public final class AclChange {
         if (allowedPrincipals().isEmpty() && denied.isEmpty()) {
             throw new IllegalArgumentException("the principal is missing; specify a user name, --allow-principal or --deny-principal");
         }
-        List<ResourcePattern> named = resources.toGrant();
-        if (!namesOperations()) {
+        List<ResourcePattern> patterns = resources.toGrant();
+        if (!hasOperations()) {
             throw new IllegalArgumentException("the operation is missing; specify --operation, --producer or --consumer");
         }
-        if (consumer && named.stream().noneMatch(resource -> resource.resourceType() == ResourceType.GROUP)) {
+        if (consumer && patterns.stream().noneMatch(resource -> resource.resourceType() == ResourceType.GROUP)) {
             throw new IllegalArgumentException("--consumer requires --group; use '*' for all groups");
         }
-        Map<ResourcePattern, Set<AclOperation>> wanted = operationsOn(named);
-        wanted.forEach((resource, all) -> all.forEach(operation -> {
-            List<AclOperation> possible = OPERATIONS.get(resource.resourceType());
-            if (!possible.contains(operation)) {
-                throw new IllegalArgumentException("--" + AclNames.spelled(resource.resourceType()) + " has no operation " + AclNames.spelled(operation)
-                        + "; valid operations are " + AclNames.spelled(possible));
+        Map<ResourcePattern, Set<AclOperation>> requested = operationsOn(patterns);
+        requested.forEach((resource, all) -> all.forEach(operation -> {
+            List<AclOperation> valid = OPERATIONS.get(resource.resourceType());
+            if (!valid.contains(operation)) {
+                throw new IllegalArgumentException("--" + AclNames.format(resource.resourceType()) + " has no operation " + AclNames.format(operation)
+                        + "; valid operations are " + AclNames.format(valid));
             }
         }));
         Set<AclBinding> bindings = new LinkedHashSet<>();
-        add(bindings, wanted, allowedPrincipals(), hosts(allowedHosts).stream().map(AclNames::host).toList(), AclPermissionType.ALLOW);
-        add(bindings, wanted, deniedPrincipals(), hosts(deniedHosts).stream().map(AclNames::host).toList(), AclPermissionType.DENY);
+        add(bindings, requested, allowedPrincipals(), hosts(allowedHosts).stream().map(AclNames::host).toList(), AclPermissionType.ALLOW);
+        add(bindings, requested, deniedPrincipals(), hosts(deniedHosts).stream().map(AclNames::host).toList(), AclPermissionType.DENY);
         return bindings;
     }
 
@@ -114,65 +114,65 @@ public final class AclChange {
     public List<AclBinding> toRevoke(Collection<AclBinding> existing, boolean all) {
         List<String> allowedNames = allowedPrincipals();
         List<String> deniedNames = deniedPrincipals();
-        List<ResourcePattern> named = resources.toRevoke();
+        List<ResourcePattern> patterns = resources.toRevoke();
         if (allowedNames.isEmpty() && deniedNames.isEmpty()) {
             throw new IllegalArgumentException("the principal is missing; specify a user name, --allow-principal or --deny-principal");
         }
-        if (all ? !named.isEmpty() || namesOperations() : named.isEmpty()) {
+        if (all ? !patterns.isEmpty() || hasOperations() : patterns.isEmpty()) {
             throw new IllegalArgumentException("specify either a resource such as --topic, or --all for every ACL of the principal");
         }
-        Map<ResourcePattern, Set<AclOperation>> wanted = namesOperations() ? operationsOn(named) : Map.of();
+        Map<ResourcePattern, Set<AclOperation>> requested = hasOperations() ? operationsOn(patterns) : Map.of();
         requirePrincipalsForHosts();
         return existing.stream().filter(acl -> {
             boolean isAllow = acl.entry().permissionType() == AclPermissionType.ALLOW;
             List<String> hosts = isAllow ? allowedHosts : deniedHosts;
             return (isAllow ? allowedNames : deniedNames).contains(acl.entry().principal())
                     && (hosts.isEmpty() || hosts.contains(acl.entry().host()) || hosts.stream().anyMatch(host -> isSameAddress(host, acl.entry().host())))
-                    && (namesOperations() ? wanted.getOrDefault(acl.pattern(), Set.of()).contains(acl.entry().operation()) : all || named.contains(acl.pattern()));
+                    && (hasOperations() ? requested.getOrDefault(acl.pattern(), Set.of()).contains(acl.entry().operation()) : all || patterns.contains(acl.pattern()));
         }).toList();
     }
 
-    private static boolean isSameAddress(String typed, String stored) {
+    private static boolean isSameAddress(String input, String stored) {
         try {
-            return AclNames.host(typed).equals(stored);
+            return AclNames.host(input).equals(stored);
         } catch (IllegalArgumentException _) {
             return false;
         }
     }
 
-    private boolean namesOperations() {
+    private boolean hasOperations() {
         return producer || consumer || idempotent || !operations.isEmpty();
     }
 
-    private Map<ResourcePattern, Set<AclOperation>> operationsOn(List<ResourcePattern> named) {
-        if (named.isEmpty()) {
+    private Map<ResourcePattern, Set<AclOperation>> operationsOn(List<ResourcePattern> patterns) {
+        if (patterns.isEmpty()) {
             throw new IllegalArgumentException("the resource is missing; specify --topic, --group, --transactional-id or --cluster");
         }
         if ((producer || consumer) && !operations.isEmpty()) {
             throw new IllegalArgumentException("--operation cannot be combined with --producer or --consumer");
         }
-        if ((producer || consumer) && named.stream().noneMatch(resource -> resource.resourceType() == ResourceType.TOPIC)) {
+        if ((producer || consumer) && patterns.stream().noneMatch(resource -> resource.resourceType() == ResourceType.TOPIC)) {
             throw new IllegalArgumentException("--producer and --consumer require --topic");
         }
         if (idempotent && !producer) {
             throw new IllegalArgumentException("--idempotent requires --producer");
         }
-        Map<ResourcePattern, Set<AclOperation>> wanted = new LinkedHashMap<>();
-        for (ResourcePattern resource : named) {
-            Set<AclOperation> on = new LinkedHashSet<>(AclNames.split(operations).stream().map(AclNames::operation).toList());
-            on.addAll(producer ? PRODUCER.getOrDefault(resource.resourceType(), List.of()) : List.of());
-            on.addAll(consumer ? CONSUMER.getOrDefault(resource.resourceType(), List.of()) : List.of());
-            if (on.isEmpty() && !(idempotent && resource.equals(AclResources.CLUSTER))) {
-                throw new IllegalArgumentException((producer ? "--producer" : "--consumer") + " does not apply to --" + AclNames.spelled(resource.resourceType())
+        Map<ResourcePattern, Set<AclOperation>> requested = new LinkedHashMap<>();
+        for (ResourcePattern resource : patterns) {
+            Set<AclOperation> resourceOperations = new LinkedHashSet<>(AclNames.split(operations).stream().map(AclNames::operation).toList());
+            resourceOperations.addAll(producer ? PRODUCER.getOrDefault(resource.resourceType(), List.of()) : List.of());
+            resourceOperations.addAll(consumer ? CONSUMER.getOrDefault(resource.resourceType(), List.of()) : List.of());
+            if (resourceOperations.isEmpty() && !(idempotent && resource.equals(AclResources.CLUSTER))) {
+                throw new IllegalArgumentException((producer ? "--producer" : "--consumer") + " does not apply to --" + AclNames.format(resource.resourceType())
                         + "; use --operation for it");
             }
-            wanted.put(resource, on);
+            requested.put(resource, resourceOperations);
         }
         if (idempotent) {
-            wanted.put(AclResources.CLUSTER, Set.of(IDEMPOTENT_WRITE));
+            requested.put(AclResources.CLUSTER, Set.of(IDEMPOTENT_WRITE));
         }
         requirePrincipalsForHosts();
-        return wanted;
+        return requested;
     }
 
     private void requirePrincipalsForHosts() {
@@ -189,12 +189,12 @@ public final class AclChange {
         return denied.stream().map(AclNames::principal).toList();
     }
 
-    private static List<String> hosts(List<String> given) {
-        return given.isEmpty() ? List.of("*") : given;
+    private static List<String> hosts(List<String> hosts) {
+        return hosts.isEmpty() ? List.of("*") : hosts;
     }
 
-    private static void add(Set<AclBinding> bindings, Map<ResourcePattern, Set<AclOperation>> wanted, List<String> principals, List<String> hosts, AclPermissionType permission) {
-        wanted.forEach((resource, operations) -> {
+    private static void add(Set<AclBinding> bindings, Map<ResourcePattern, Set<AclOperation>> requested, List<String> principals, List<String> hosts, AclPermissionType permission) {
+        requested.forEach((resource, operations) -> {
             for (String principal : principals) {
                 for (String host : hosts) {
                     operations.forEach(operation -> bindings.add(new AclBinding(resource, new AccessControlEntry(principal, host, operation, permission))));

@@ -38,7 +38,7 @@ public final class AclNames {
     /** @param pattern null to treat a trailing {@code *} as a prefix pattern */
     public static ResourcePattern resource(ResourceType type, String name, PatternType pattern) {
         if (name.isBlank()) {
-            throw new IllegalArgumentException("the name of a " + spelled(type).replace('-', ' ') + " cannot be empty; use * for all");
+            throw new IllegalArgumentException("the name of a " + format(type).replace('-', ' ') + " cannot be empty; use * for all");
         }
         if (pattern != null) {
             return new ResourcePattern(type, name, pattern);
@@ -70,8 +70,8 @@ public final class AclNames {
         }
         try {
             return InetAddress.ofLiteral(text).getHostAddress();
-        } catch (IllegalArgumentException other) {
-            throw new IllegalArgumentException("'" + text + "' is not an IP address; ACLs match addresses, not host names", other);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'" + text + "' is not an IP address; ACLs match addresses, not host names", e);
         }
     }
 
@@ -79,14 +79,14 @@ public final class AclNames {
     static AclOperation operation(String text) {
         List<AclOperation> known = Stream.of(AclOperation.values()).filter(each -> each != AclOperation.UNKNOWN && each != AclOperation.ANY).toList();
         return known.stream().filter(each -> each.name().replace("_", "").equalsIgnoreCase(text.replaceAll("[-_]", ""))).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not an operation; valid operations are " + spelled(known)));
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not an operation; valid operations are " + format(known)));
     }
 
-    static String spelled(Enum<?> constant) {
+    static String format(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    static String spelled(Collection<AclOperation> operations) {
-        return operations.stream().map(AclNames::spelled).collect(Collectors.joining(", "));
+    static String format(Collection<AclOperation> operations) {
+        return operations.stream().map(AclNames::format).collect(Collectors.joining(", "));
     }
 }

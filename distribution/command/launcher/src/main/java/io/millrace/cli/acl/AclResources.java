@@ -57,13 +57,13 @@ public final class AclResources {
 
     /** Returns the filters for listing. Without a resource option, the single filter matches everything. */
     public List<ResourcePatternFilter> filters() {
-        PatternType given = patternType();
-        List<ResourcePattern> named = patterns(AclNames.split(topics), given == null ? null : PatternType.LITERAL);
-        if (named.isEmpty()) {
-            return List.of(new ResourcePatternFilter(ResourceType.ANY, null, given == null ? PatternType.ANY : given));
+        PatternType requested = patternType();
+        List<ResourcePattern> resources = patterns(AclNames.split(topics), requested == null ? null : PatternType.LITERAL);
+        if (resources.isEmpty()) {
+            return List.of(new ResourcePatternFilter(ResourceType.ANY, null, requested == null ? PatternType.ANY : requested));
         }
-        return named.stream().map(each -> new ResourcePatternFilter(each.resourceType(), each.name(),
-                given != null ? given : each.patternType() == PatternType.PREFIXED ? PatternType.PREFIXED : PatternType.MATCH)).toList();
+        return resources.stream().map(each -> new ResourcePatternFilter(each.resourceType(), each.name(),
+                requested != null ? requested : each.patternType() == PatternType.PREFIXED ? PatternType.PREFIXED : PatternType.MATCH)).toList();
     }
 
     private List<ResourcePattern> patterns(List<String> topicNames, PatternType type) {

@@ -31,11 +31,11 @@ public final class CsvRecords {
     private static final String HEADER_ADVICE = "; if there are lines above the header, skip them with --skip-lines N";
 
     /** The number of leading rows that may turn out to be a preamble. */
-    private static final int FIRST_ROWS = 10;
+    private static final int MAX_PREAMBLE_ROWS = 10;
 
-    private final Deque<Draft> ahead = new ArrayDeque<>();
+    private final Deque<InputRecord> readAhead = new ArrayDeque<>();
     private final JsonParser csv;
-    private final CsvStart start;
+    private final CsvDialect dialect;
     private final Consumer<String> warnings;
     private final List<String> header;
     private final List<String> names;
@@ -53,12 +53,12 @@ public final class CsvRecords {
      * @throws IllegalArgumentException if the header cannot be used
      */
     public CsvRecords(InputStream input, Character delimiter, int skippedLines, String keyColumn, Consumer<String> warnings) throws IOException {
-        this.start = CsvStart.read(input, delimiter, skippedLines);
+        this.dialect = CsvDialect.read(input, delimiter, skippedLines);
         this.warnings = warnings;
-        this.row = start.linesBefore();
-        csv = new CsvFactory().configure(CsvParser.Feature.TRIM_SPACES, start.isSpaced()).createParser(start.rest());
-        csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(start.delimiter()));
-        header = nextFilledRow();
+        this.row = dialect.linesBefore();
+        csv = new CsvFactory().configure(CsvParser.Feature.TRIM_SPACES, dialect.hasSpaceAfterDelimiter()).createParser(dialect.rest());
+        csv.setSchema(CsvSchema.emptySchema().withColumnSeparator(dialect.delimiter()));
+        header = nextNonBlankRow();
         if (header == null) {
             throw new IllegalArgumentException("the input has no CSV header; its first line must name the columns");
         }
@@ -70,20 +70,20 @@ public final class CsvRecords {
     }
 
     private List<String> names() {
-        List<String> found = new ArrayList<>(header.stream().map(name -> name.replace('\u00a0', ' ').strip()).toList());
+        List<String> columns = new ArrayList<>(header.stream().map(name -> name.replace('\u00a0', ' ').strip()).toList());
         // Spreadsheets pad rows to the widest one.
-        while (found.size() > 1 && found.getLast().isEmpty()) {
-            found.removeLast();
+        while (columns.size() > 1 && columns.getLast().isEmpty()) {
+            columns.removeLast();
         }
         Set<String> seen = new HashSet<>();
-        for (String name : found) {
+        for (String name : columns) {
             if (!name.isEmpty() && !seen.add(name)) {
                 throw new IllegalArgumentException("the header (row " + row + ") has the column '" + Printable.of(name) + "' twice; rename one" + HEADER_ADVICE);
             }
         }
-        found.stream().filter(name -> name.matches("-?[\\d.,]+")).findFirst()
+        columns.stream().filter(name -> name.matches("-?[\\d.,]+")).findFirst()
                 .ifPresent(name -> warnings.accept("row " + row + " is taken as the header, although its column '" + name + "' looks like data"));
-        return found;
+        return columns;
     }
 
     /**
@@ -92,20 +92,20 @@ public final class CsvRecords {
      * @return null at the end
      * @throws IllegalArgumentException with the number of the malformed row
      */
-    public Draft next() throws IOException {
+    public InputRecord next() throws IOException {
         // A one-column header is often a title line. Read ahead, so that the error comes before any record is written.
-        boolean looksAhead = start.isDelimiterAssumed() && records == 0;
-        for (Draft draft = looksAhead ? read() : null; draft != null; draft = records < FIRST_ROWS ? read() : null) {
-            ahead.add(draft);
+        boolean readsAhead = dialect.isDelimiterAssumed() && records == 0;
+        for (InputRecord record = readsAhead ? read() : null; record != null; record = records < MAX_PREAMBLE_ROWS ? read() : null) {
+            readAhead.add(record);
         }
-        return ahead.isEmpty() ? read() : ahead.remove();
+        return readAhead.isEmpty() ? read() : readAhead.remove();
     }
 
-    private Draft read() throws IOException {
-        List<String> cells = nextFilledRow();
+    private InputRecord read() throws IOException {
+        List<String> cells = nextNonBlankRow();
         while (cells != null && names.size() > 1 && cells.equals(header)) {
             warnings.accept("row " + row + " repeats the header and is skipped");
-            cells = nextFilledRow();
+            cells = nextNonBlankRow();
         }
         if (cells == null) {
             return null;
@@ -123,26 +123,26 @@ public final class CsvRecords {
             json.writeEndObject();
         }
         boolean hasKey = keyIndex >= 0 && !cells.get(keyIndex).isEmpty();
-        return new Draft("row " + row, hasKey ? cells.get(keyIndex).getBytes(StandardCharsets.UTF_8) : null, value.toString().getBytes(StandardCharsets.UTF_8));
+        return new InputRecord("row " + row, hasKey ? cells.get(keyIndex).getBytes(StandardCharsets.UTF_8) : null, value.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     private void check(List<String> cells) {
-        String advice = records < FIRST_ROWS ? HEADER_ADVICE : "";
+        String advice = records < MAX_PREAMBLE_ROWS ? HEADER_ADVICE : "";
         if (cells.size() < names.size() || cells.stream().skip(names.size()).anyMatch(cell -> !cell.isBlank())) {
             throw new IllegalArgumentException("row " + row + " has " + cells.size() + (cells.size() == 1 ? " field" : " fields") + ", but the header has " + names.size()
-                    + (cells.size() > names.size() ? "; a field that contains '" + Character.toString(start.delimiter()).replace("\t", "\\t") + "' needs quotes" : "") + advice);
+                    + (cells.size() > names.size() ? "; a field that contains '" + Character.toString(dialect.delimiter()).replace("\t", "\\t") + "' needs quotes" : "") + advice);
         }
         for (int i = 0; i < names.size(); i++) {
             if (names.get(i).isEmpty() && !cells.get(i).isBlank()) {
                 throw new IllegalArgumentException("row " + row + " has a value in column " + (i + 1) + ", which has no name in the header; name it" + advice);
             }
         }
-        if (records < FIRST_ROWS && start.isDelimiterAssumed() && cells.getFirst().chars().anyMatch(sign -> sign != ',' && CsvStart.DELIMITERS.indexOf(sign) >= 0)) {
+        if (records < MAX_PREAMBLE_ROWS && dialect.isDelimiterAssumed() && cells.getFirst().chars().anyMatch(c -> c != ',' && CsvDialect.DELIMITERS.indexOf(c) >= 0)) {
             throw new IllegalArgumentException("the header has one column, but row " + row + " seems to have several; if one column is correct, pass --delimiter ," + advice);
         }
     }
 
-    private List<String> nextFilledRow() throws IOException {
+    private List<String> nextNonBlankRow() throws IOException {
         try {
             while (true) {
                 row++;
@@ -151,20 +151,20 @@ public final class CsvRecords {
                 }
                 List<String> cells = new ArrayList<>();
                 while (csv.nextToken() == JsonToken.VALUE_STRING) {
-                    cells.add(decoded(csv.getText(), cells.isEmpty()));
+                    cells.add(decode(csv.getText(), cells.isEmpty()));
                 }
                 if (!cells.stream().allMatch(String::isBlank)) {
                     return cells;
                 }
             }
-        } catch (JsonProcessingException broken) {
-            throw new IllegalArgumentException("row " + row + " is not valid CSV: " + Printable.of(broken.getOriginalMessage().lines().findFirst().orElse(""))
-                    + "; a quote inside a quoted field must be doubled", broken);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("row " + row + " is not valid CSV: " + Printable.of(e.getOriginalMessage().lines().findFirst().orElse(""))
+                    + "; a quote inside a quoted field must be doubled", e);
         }
     }
 
     /** @param raw the bytes decoded as ISO-8859-1 */
-    private String decoded(String raw, boolean isFirst) {
+    private String decode(String raw, boolean isFirst) {
         byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
         String text = Printable.utf8(bytes);
         if (text != null) {

@@ -19,11 +19,11 @@ import java.util.Set;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 
-/** Reads records from lines of JSON: the inverse of {@link RecordText#fields}. */
-public record JsonRecords(Form keys, Form values) {
+/** Reads records from lines of JSON: the inverse of {@link RecordFormatter#fields}. */
+public record JsonRecords(SerdeType keyType, SerdeType valueType) {
 
     /** How closely a line resembles an exported record. */
-    public enum Likeness {
+    public enum Resemblance {
         NONE,
         /** The line has only record fields, but it could also be the user's own object. */
         SOME,
@@ -35,10 +35,10 @@ public record JsonRecords(Form keys, Form values) {
             .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build()).build();
     private static final List<String> METADATA = List.of("topic", "partition", "offset", "timestamp", "headers");
     private static final List<String> CONTENT = List.of("key", "key_base64", "value", "value_base64");
-    private static final int LEAST_METADATA = 3;
+    private static final int MIN_METADATA_FIELDS = 3;
     private static final long NO_TIMESTAMP = -1;
 
-    public static Likeness likeness(byte[] line) {
+    public static Resemblance resemblance(byte[] line) {
         Set<String> fields = new HashSet<>();
         try (JsonParser json = JSON.createParser(new String(line, StandardCharsets.UTF_8))) {
             boolean isObject = json.nextToken() == JsonToken.START_OBJECT;
@@ -48,37 +48,37 @@ public record JsonRecords(Form keys, Form values) {
                 json.skipChildren();
             }
         } catch (IOException _) {
-            return Likeness.NONE;
+            return Resemblance.NONE;
         }
         boolean hasValue = fields.contains("value") || fields.contains("value_base64");
         CONTENT.forEach(fields::remove);
-        return !hasValue || !METADATA.containsAll(fields) ? Likeness.NONE : fields.size() >= LEAST_METADATA ? Likeness.EXPORTED : Likeness.SOME;
+        return !hasValue || !METADATA.containsAll(fields) ? Resemblance.NONE : fields.size() >= MIN_METADATA_FIELDS ? Resemblance.EXPORTED : Resemblance.SOME;
     }
 
     /**
      * @return a record whose key and value are still text, or raw bytes if they were in Base64
      * @throws IllegalArgumentException with the line and the field that is invalid
      */
-    public Draft read(String what, byte[] line) {
+    public InputRecord read(String label, byte[] line) {
         String text = Printable.utf8(line);
         if (text == null) {
-            throw new IllegalArgumentException(what + " is not UTF-8; specify its encoding with --encoding");
+            throw new IllegalArgumentException(label + " is not UTF-8; specify its encoding with --encoding");
         }
         try (JsonParser json = JSON.createParser(text)) {
-            Draft draft = record(what, json, text);
+            InputRecord record = record(label, json, text);
             if (json.nextToken() != null) {
                 throw new IllegalArgumentException("unexpected content after the record; write one record per line");
             }
-            return draft;
-        } catch (JsonProcessingException broken) {
-            throw new IllegalArgumentException(what + " is not one JSON object: " + Printable.of(broken.getOriginalMessage().lines().findFirst().orElse(""))
-                    + "; 'jq -c' writes one object per line", broken);
-        } catch (IOException | IllegalArgumentException wrong) {
-            throw new IllegalArgumentException(what + ": " + Printable.of(String.valueOf(wrong.getMessage())), wrong);
+            return record;
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(label + " is not one JSON object: " + Printable.of(e.getOriginalMessage().lines().findFirst().orElse(""))
+                    + "; 'jq -c' writes one object per line", e);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException(label + ": " + Printable.of(String.valueOf(e.getMessage())), e);
         }
     }
 
-    private Draft record(String what, JsonParser json, String text) throws IOException {
+    private InputRecord record(String label, JsonParser json, String text) throws IOException {
         if (json.nextToken() != JsonToken.START_OBJECT) {
             throw new IllegalArgumentException("a record must be a JSON object such as {\"key\":\"k\",\"value\":\"v\"}");
         }
@@ -89,10 +89,10 @@ public record JsonRecords(Form keys, Form values) {
         Long timestamp = null;
         List<Header> headers = List.of();
         while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String field = once(json, seen);
+            String field = nextField(json, seen);
             switch (field) {
-                case "key", "key_base64" -> key = content(json, text, field, keys, "--key-as");
-                case "value", "value_base64" -> value = content(json, text, field, values, "--value-as");
+                case "key", "key_base64" -> key = content(json, text, field, keyType, "--key-as");
+                case "value", "value_base64" -> value = content(json, text, field, valueType, "--value-as");
                 case "partition" -> partition = number(json, field, 0, Integer.MAX_VALUE);
                 case "timestamp" -> timestamp = number(json, field, NO_TIMESTAMP, Long.MAX_VALUE);
                 case "headers" -> headers = headers(json, text);
@@ -105,11 +105,11 @@ public record JsonRecords(Form keys, Form values) {
         if (!seen.contains("value")) {
             throw new IllegalArgumentException("the field 'value' is missing; a tombstone has \"value\":null");
         }
-        return new Draft(what, key, value, partition == null ? null : partition.intValue(), timestamp == null || timestamp == NO_TIMESTAMP ? null : timestamp, headers);
+        return new InputRecord(label, key, value, partition == null ? null : partition.intValue(), timestamp == null || timestamp == NO_TIMESTAMP ? null : timestamp, headers);
     }
 
     /** Returns the name of the current field and advances to its value. Rejects duplicates. */
-    private static String once(JsonParser json, Set<String> seen) throws IOException {
+    private static String nextField(JsonParser json, Set<String> seen) throws IOException {
         String field = json.currentName();
         String plain = field.endsWith("_base64") ? field.substring(0, field.length() - "_base64".length()) : field;
         if (!seen.add(plain)) {
@@ -119,57 +119,57 @@ public record JsonRecords(Form keys, Form values) {
         return field;
     }
 
-    private static Long number(JsonParser json, String field, long least, long most) throws IOException {
+    private static Long number(JsonParser json, String field, long min, long max) throws IOException {
         if (json.currentToken() == JsonToken.VALUE_NULL) {
             return null;
         }
         if (json.currentToken() != JsonToken.VALUE_NUMBER_INT || json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-                || json.getLongValue() < least || json.getLongValue() > most) {
-            throw new IllegalArgumentException("'" + field + "' must be an integer from 0 to " + most + (field.equals("timestamp") ? ", in milliseconds since 1970" : ""));
+                || json.getLongValue() < min || json.getLongValue() > max) {
+            throw new IllegalArgumentException("'" + field + "' must be an integer from 0 to " + max + (field.equals("timestamp") ? ", in milliseconds since 1970" : ""));
         }
         return json.getLongValue();
     }
 
     private static List<Header> headers(JsonParser json, String text) throws IOException {
         List<Header> headers = new ArrayList<>();
-        String shape = "'headers' must be a list such as [{\"name\":\"n\",\"value\":\"v\"}]";
+        String expected = "'headers' must be a list such as [{\"name\":\"n\",\"value\":\"v\"}]";
         if (json.currentToken() == JsonToken.VALUE_NULL) {
             return headers;
         }
         if (json.currentToken() != JsonToken.START_ARRAY) {
-            throw new IllegalArgumentException(shape);
+            throw new IllegalArgumentException(expected);
         }
         while (json.nextToken() == JsonToken.START_OBJECT) {
             Set<String> seen = new HashSet<>();
             String name = null;
             byte[] value = null;
             while (json.nextToken() == JsonToken.FIELD_NAME) {
-                String field = once(json, seen);
+                String field = nextField(json, seen);
                 switch (field) {
                     case "name" -> name = json.currentToken() == JsonToken.VALUE_STRING ? json.getText() : null;
-                    case "value", "value_base64" -> value = content(json, text, field, Form.TEXT, null);
-                    default -> throw new IllegalArgumentException("a header has no field '" + field + "'; " + shape);
+                    case "value", "value_base64" -> value = content(json, text, field, SerdeType.TEXT, null);
+                    default -> throw new IllegalArgumentException("a header has no field '" + field + "'; " + expected);
                 }
             }
             if (name == null || !seen.contains("value")) {
-                throw new IllegalArgumentException(shape);
+                throw new IllegalArgumentException(expected);
             }
             headers.add(new RecordHeader(name, value));
         }
         if (json.currentToken() != JsonToken.END_ARRAY) {
-            throw new IllegalArgumentException(shape);
+            throw new IllegalArgumentException(expected);
         }
         return headers;
     }
 
     /** @param option the command-line option that sets the type; null if there is none */
-    private static byte[] content(JsonParser json, String text, String field, Form form, String option) throws IOException {
+    private static byte[] content(JsonParser json, String text, String field, SerdeType type, String option) throws IOException {
         JsonToken token = json.currentToken();
         if (token == JsonToken.VALUE_NULL) {
             return null;
         }
         if (field.endsWith("_base64")) {
-            return base64(json, field, form, option);
+            return base64(json, field, type, option);
         }
         if (token.isStructStart()) {
             // As written, so that no number is rounded.
@@ -177,14 +177,14 @@ public record JsonRecords(Form keys, Form values) {
             json.skipChildren();
             return utf8(field, text.substring(start, (int) json.currentTokenLocation().getCharOffset() + 1));
         }
-        if (token.isNumeric() && form == Form.TEXT) {
+        if (token.isNumeric() && type == SerdeType.TEXT) {
             throw new IllegalArgumentException("'" + field + "' is a number; put it in quotes to write it as text" + (option == null ? "" : ", or pass the same " + option + " as to consume"));
         }
         return utf8(field, json.getText());
     }
 
-    private static byte[] base64(JsonParser json, String field, Form form, String option) throws IOException {
-        if (form != Form.TEXT) {
+    private static byte[] base64(JsonParser json, String field, SerdeType type, String option) throws IOException {
+        if (type != SerdeType.TEXT) {
             throw new IllegalArgumentException("'" + field + "' is already binary; remove " + option);
         }
         if (json.currentToken() != JsonToken.VALUE_STRING) {
@@ -192,8 +192,8 @@ public record JsonRecords(Form keys, Form values) {
         }
         try {
             return Base64.getDecoder().decode(json.getText());
-        } catch (IllegalArgumentException other) {
-            throw new IllegalArgumentException("'" + field + "' is not Base64", other);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'" + field + "' is not Base64", e);
         }
     }
 
@@ -203,8 +203,8 @@ public record JsonRecords(Form keys, Form values) {
             byte[] bytes = new byte[encoded.remaining()];
             encoded.get(bytes);
             return bytes;
-        } catch (CharacterCodingException halved) {
-            throw new IllegalArgumentException("'" + field + "' contains an unpaired surrogate, which UTF-8 cannot encode", halved);
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("'" + field + "' contains an unpaired surrogate, which UTF-8 cannot encode", e);
         }
     }
 }

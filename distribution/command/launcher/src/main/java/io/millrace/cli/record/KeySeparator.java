@@ -14,17 +14,17 @@ public final class KeySeparator {
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\([tnr0]|x\\p{XDigit}{2})");
 
-    private final String typed;
+    private final String text;
     private final byte[] bytes;
 
-    public KeySeparator(String typed) {
-        this.typed = typed;
-        this.bytes = unescape(typed);
+    public KeySeparator(String text) {
+        this.text = text;
+        this.bytes = unescape(text);
     }
 
-    public static byte[] unescape(String typed) {
+    public static byte[] unescape(String text) {
         // One character for each byte, so that an escape can stand for any byte.
-        String raw = new String(typed.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        String raw = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         return ESCAPE.matcher(raw).replaceAll(escape -> Matcher.quoteReplacement(switch (escape.group(1)) {
             case "t" -> "\t";
             case "n" -> "\n";
@@ -35,12 +35,12 @@ public final class KeySeparator {
     }
 
     /** @throws IllegalArgumentException if the line has no separator */
-    public Draft split(String what, byte[] line) {
+    public InputRecord split(String label, byte[] line) {
         for (int end = 0; end + bytes.length <= line.length; end++) {
             if (Arrays.equals(line, end, end + bytes.length, bytes, 0, bytes.length)) {
-                return new Draft(what, Arrays.copyOf(line, end), Arrays.copyOfRange(line, end + bytes.length, line.length));
+                return new InputRecord(label, Arrays.copyOf(line, end), Arrays.copyOfRange(line, end + bytes.length, line.length));
             }
         }
-        throw new IllegalArgumentException(what + " has no key separator '" + typed + "'");
+        throw new IllegalArgumentException(label + " has no key separator '" + text + "'");
     }
 }

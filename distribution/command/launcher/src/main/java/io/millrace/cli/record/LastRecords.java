@@ -20,7 +20,7 @@ public final class LastRecords {
             .thenComparingInt(entry -> entry.record().partition()).thenComparingLong(entry -> entry.record().offset());
 
     private final int count;
-    private final PriorityQueue<Entry> kept = new PriorityQueue<>(ORDER);
+    private final PriorityQueue<Entry> retained = new PriorityQueue<>(ORDER);
     private final Map<TopicPartition, Long> latest = new HashMap<>();
     private final Map<TopicPartition, Long> firstTimes = new HashMap<>();
     private final Map<TopicPartition, Long> added = new HashMap<>();
@@ -34,25 +34,25 @@ public final class LastRecords {
      *
      * @param matches false for a filtered-out record, which only shows how far back the partition was read
      */
-    public void add(ConsumerRecord<byte[], byte[]> record, boolean isSought) {
+    public void add(ConsumerRecord<byte[], byte[]> record, boolean matches) {
         TopicPartition partition = new TopicPartition(record.topic(), record.partition());
         firstTimes.putIfAbsent(partition, record.timestamp());
-        if (isSought) {
+        if (matches) {
             added.merge(partition, 1L, Long::sum);
-            kept.add(new Entry(latest.merge(partition, record.timestamp(), Math::max), record));
-            if (kept.size() > count) {
-                kept.remove();
+            retained.add(new Entry(latest.merge(partition, record.timestamp(), Math::max), record));
+            if (retained.size() > count) {
+                retained.remove();
             }
         }
     }
 
     /** Returns whether earlier records of the partition could still be among the last N. */
     public boolean needsEarlier(TopicPartition partition) {
-        return added.getOrDefault(partition, 0L) < count && (kept.size() < count || firstTimes.getOrDefault(partition, Long.MAX_VALUE) > kept.element().time());
+        return added.getOrDefault(partition, 0L) < count && (retained.size() < count || firstTimes.getOrDefault(partition, Long.MAX_VALUE) > retained.element().time());
     }
 
     /** Returns the records, oldest first. */
     public List<ConsumerRecord<byte[], byte[]>> records() {
-        return kept.stream().sorted(ORDER).map(Entry::record).toList();
+        return retained.stream().sorted(ORDER).map(Entry::record).toList();
     }
 }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public sealed interface Position {
 
     /** The formats that {@link #parse} accepts, for help and error messages. */
-    String WORDS = "beginning or earliest, end or latest, an offset such as 1200, a time such as 2026-01-31T14:00, 14:00 or 1769864400000 (milliseconds since 1970), "
+    String FORMATS = "beginning or earliest, end or latest, an offset such as 1200, a time such as 2026-01-31T14:00, 14:00 or 1769864400000 (milliseconds since 1970), "
             + "or a duration before now, such as 90s, 10m, 2h or 7d";
 
     record Beginning() implements Position {}
@@ -61,7 +61,7 @@ public sealed interface Position {
         try {
             return new Time(time(text.replace(' ', 'T'), clock));
         } catch (DateTimeException _) {
-            throw new IllegalArgumentException("'" + text + "' is not a valid position; use " + WORDS);
+            throw new IllegalArgumentException("'" + text + "' is not a valid position; use " + FORMATS);
         }
     }
 

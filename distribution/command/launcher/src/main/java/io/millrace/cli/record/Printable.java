@@ -25,7 +25,7 @@ public final class Printable {
 
     /** Returns a single line, with unprintable characters escaped. */
     public static String of(String text) {
-        if (text.codePoints().noneMatch(Printable::isHarmful)) {
+        if (text.codePoints().noneMatch(Printable::needsEscape)) {
             return text;
         }
         StringBuilder escaped = new StringBuilder();
@@ -34,7 +34,7 @@ public final class Printable {
                 case '\n' -> escaped.append("\\n");
                 case '\r' -> escaped.append("\\r");
                 default -> {
-                    if (!isHarmful(code)) {
+                    if (!needsEscape(code)) {
                         escaped.appendCodePoint(code);
                     } else if (code < 0x100) {
                         escaped.append("\\x").append(HexFormat.of().toHexDigits((byte) code));
@@ -57,7 +57,7 @@ public final class Printable {
     }
 
     /** Matches control characters except tab, line separators, and bidirectional formatting characters. */
-    private static boolean isHarmful(int code) {
+    private static boolean needsEscape(int code) {
         return code < ' ' && code != '\t' || code >= 0x7f && code < 0xa0 || code >= 0x2028 && code <= 0x202e || code >= 0x2066 && code <= 0x2069;
     }
 }

@@ -36,8 +36,8 @@ public final class Utf8Input extends InputStream {
      */
     public static InputStream of(InputStream input, Charset charset) throws IOException {
         BufferedInputStream buffered = new BufferedInputStream(input);
-        Charset found = charset != null ? charset : recognized(sample(buffered));
-        return found == null ? buffered : new Utf8Input(buffered, found);
+        Charset detected = charset != null ? charset : detectCharset(sample(buffered));
+        return detected == null ? buffered : new Utf8Input(buffered, detected);
     }
 
     /** Returns the first bytes in hexadecimal, up to the first line feed. */
@@ -51,7 +51,7 @@ public final class Utf8Input extends InputStream {
         return sample.toString();
     }
 
-    private static Charset recognized(String sample) {
+    private static Charset detectCharset(String sample) {
         // Without a byte-order mark: three printable ASCII characters, each with a zero byte.
         String ascii = "(?:[2-6].|7[^f]|09|0d)";
         if (sample.startsWith("fffe0000")) {
@@ -105,8 +105,8 @@ public final class Utf8Input extends InputStream {
             encoded = new String(chars, 0, count).getBytes(StandardCharsets.UTF_8);
             position = 0;
             return true;
-        } catch (CharacterCodingException malformed) {
-            throw new IllegalArgumentException("the input is not valid " + charset + "; specify its encoding with --encoding, or write its bytes unchanged with --encoding binary", malformed);
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("the input is not valid " + charset + "; specify its encoding with --encoding, or write its bytes unchanged with --encoding binary", e);
         }
     }
 }

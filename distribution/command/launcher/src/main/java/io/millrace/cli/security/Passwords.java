@@ -14,9 +14,9 @@ import javax.crypto.spec.SecretKeySpec;
 /** Generates passwords and their SCRAM credentials (RFC 5802), which can verify a password but not replace it. */
 public final class Passwords {
 
-    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+    private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private static final int LENGTH = 24;
-    private static final int BYTES = 18;
+    private static final int SALT_BYTES = 18;
     private static final int ITERATIONS = 8192;
     private static final String[] HASHES = {"256", "512"};
 
@@ -25,7 +25,7 @@ public final class Passwords {
 
     /** Returns a random password of letters and digits, which needs no quoting in shells or configuration files. */
     public static String random() {
-        return new SecureRandom().ints(LENGTH, 0, LETTERS.length()).mapToObj(letter -> LETTERS.substring(letter, letter + 1)).collect(Collectors.joining());
+        return new SecureRandom().ints(LENGTH, 0, ALPHABET.length()).mapToObj(letter -> ALPHABET.substring(letter, letter + 1)).collect(Collectors.joining());
     }
 
     /**
@@ -43,15 +43,15 @@ public final class Passwords {
 
     private static String credential(String bits, String password) {
         try {
-            byte[] salt = bytes(BYTES);
+            byte[] salt = bytes(SALT_BYTES);
             byte[] salted = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA" + bits)
                     .generateSecret(new PBEKeySpec(password.toCharArray(), salt, ITERATIONS, Integer.parseInt(bits))).getEncoded();
             byte[] storedKey = MessageDigest.getInstance("SHA-" + bits).digest(hmac(bits, salted, "Client Key"));
             Base64.Encoder encoder = Base64.getEncoder();
             return "salt=" + encoder.encodeToString(salt) + ",stored_key=" + encoder.encodeToString(storedKey) + ",server_key="
                     + encoder.encodeToString(hmac(bits, salted, "Server Key")) + ",iterations=" + ITERATIONS;
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException(missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -18,8 +18,8 @@ public final class PrivateFile {
 
     /** Writes a file that only its owner can read, if the file system has POSIX permissions. */
     public static void write(Path file, String content) throws IOException {
-        boolean hasOwners = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-        replace(file, content, hasOwners ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))}
+        boolean isPosix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+        replace(file, content, isPosix ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))}
                 : new FileAttribute<?>[0]);
     }
 
@@ -31,18 +31,18 @@ public final class PrivateFile {
         Files.createFile(part, attributes);
         Files.writeString(part, content);
         if (Files.exists(file)) {
-            giveToOwnerOf(file, part);
+            copyOwner(file, part);
         }
         Files.move(part, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Gives a file the owner of another one, such as a service's OS user. Has no effect without root privileges. */
-    public static void giveToOwnerOf(Path example, Path file) throws IOException {
-        UserPrincipal owner = Files.getOwner(example);
+    public static void copyOwner(Path source, Path file) throws IOException {
+        UserPrincipal owner = Files.getOwner(source);
         if (!owner.equals(Files.getOwner(file))) {
             try {
                 Files.setOwner(file, owner);
-            } catch (FileSystemException notAllowed) {
+            } catch (FileSystemException e) {
                 // A node that cannot read the file reports that itself.
             }
         }

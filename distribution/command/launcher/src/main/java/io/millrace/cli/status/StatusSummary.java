@@ -21,40 +21,40 @@ public final class StatusSummary {
     private static final int LINES = 23;
     private static final List<String> WORST_FIRST = List.of("FAILED", "DEGRADED", "STARTING");
     private static final Set<String> PROBLEMS = Set.of("FAILED", "DEGRADED");
-    private static final int LAGGING_SHOWN = 5;
+    private static final int MAX_LAGGING = 5;
 
     private final Map<?, ?> status;
-    private final List<Map<?, ?>> findings;
+    private final List<Map<?, ?>> checks;
     private final List<String> lines = new ArrayList<>();
 
     private StatusSummary(Map<?, ?> status) {
         this.status = status;
-        this.findings = objects(status.get("health"));
+        this.checks = objects(status.get("health"));
     }
 
     /** @param data the node's data directory; null if it is not on this machine */
     public static List<String> of(Map<?, ?> status, String data) {
         StatusSummary summary = new StatusSummary(status);
-        summary.problems();
-        summary.process(data);
-        summary.nodes();
-        summary.workloads();
-        summary.notes();
+        summary.addProblems();
+        summary.addProcess(data);
+        summary.addNodes();
+        summary.addWorkloads();
+        summary.addNotes();
         return summary.lines.stream().map(Printable::of).toList();
     }
 
-    private void problems() {
+    private void addProblems() {
         lines.add("state: " + status.get("state"));
-        findings.stream().filter(finding -> PROBLEMS.contains(text(finding, "state")))
-                .sorted(Comparator.comparingInt(finding -> WORST_FIRST.indexOf(text(finding, "state")))).forEach(finding -> lines.addAll(whole(finding)));
+        checks.stream().filter(check -> PROBLEMS.contains(text(check, "state")))
+                .sorted(Comparator.comparingInt(check -> WORST_FIRST.indexOf(text(check, "state")))).forEach(check -> lines.addAll(formatCheck(check)));
         List<Map<?, ?>> lagging = objects(status.get("lagging"));
         if (!lagging.isEmpty()) {
             lines.add("lagging:");
             // Users look for their own topics, and internal ones would fill the list.
             lagging.stream().sorted(Comparator.comparing(partition -> text(partition, "topic").matches("__.*|connect-(configs|offsets|status)")))
-                    .limit(LAGGING_SHOWN).forEach(partition -> lines.add("  " + partition.get("topic") + " " + partition.get("partition")
+                    .limit(MAX_LAGGING).forEach(partition -> lines.add("  " + partition.get("topic") + " " + partition.get("partition")
                     + "  leader=" + partition.get("leader") + "  " + partition.get("not_in_sync") + " not in the ISR"));
-            if (lagging.size() > LAGGING_SHOWN) {
+            if (lagging.size() > MAX_LAGGING) {
                 lines.add("  and more; see --all");
             }
         }
@@ -66,59 +66,59 @@ public final class StatusSummary {
     }
 
     /** Not wrapped, so that a command in it can be copied and a phrase can be searched for. */
-    private static List<String> whole(Map<?, ?> finding) {
-        String state = text(finding, "state");
-        String detail = text(finding, "detail");
-        String line = (state.equals("OK") ? "" : state + " ") + text(finding, "kind") + " " + text(finding, "name") + (detail.isEmpty() ? "" : ": " + detail);
+    private static List<String> formatCheck(Map<?, ?> check) {
+        String state = text(check, "state");
+        String detail = text(check, "detail");
+        String line = (state.equals("OK") ? "" : state + " ") + text(check, "kind") + " " + text(check, "name") + (detail.isEmpty() ? "" : ": " + detail);
         return line.lines().map(part -> "  " + part).toList();
     }
 
-    private void process(String data) {
+    private void addProcess(String data) {
         Map<?, ?> listen = status.get("listen") instanceof Map<?, ?> addresses ? addresses : Map.of();
         long uptime = status.get("uptime_ms") instanceof Number millis ? millis.longValue() : 0;
         String http = text(listen, "http");
-        lines.add("Millrace is running as process " + status.get("pid") + ", version " + status.get("version") + ", up " + spelled(Duration.ofMillis(uptime)));
+        lines.add("Millrace is running as process " + status.get("pid") + ", version " + status.get("version") + ", up " + formatDuration(Duration.ofMillis(uptime)));
         lines.add((listen.get("kafka") == null ? "" : "Kafka protocol on " + listen.get("kafka") + ", ") + "REST on " + (http.contains("://") ? http : "http://" + http));
         if (data != null) {
             lines.add("data in " + data);
         }
     }
 
-    private void nodes() {
+    private void addNodes() {
         List<Map<?, ?>> nodes = objects(status.get("nodes"));
         if (!nodes.isEmpty()) {
             lines.add("nodes: " + nodes.stream().filter(node -> Boolean.TRUE.equals(node.get("live"))).count() + " of " + nodes.size() + " live");
         }
         for (Map<?, ?> node : nodes) {
             String start = "  " + node.get("id") + "  " + node.get("kafka") + "  " + (Boolean.TRUE.equals(node.get("live")) ? "live" : "OFFLINE") + "  leader of " + node.get("leads");
-            lines.add(node.get("duties") instanceof List<?> duties && !duties.isEmpty() ? fitted(start + "  runs ", duties.stream().map(String::valueOf).toList()) : start);
+            lines.add(node.get("duties") instanceof List<?> roles && !roles.isEmpty() ? fitLine(start + "  runs ", roles.stream().map(String::valueOf).toList()) : start);
         }
         if (status.get("partitions") instanceof Map<?, ?> partitions) {
             lines.add("partitions: " + partitions.get("all") + ", " + partitions.get("lacking_replicas") + " under-replicated, " + partitions.get("without_leader") + " offline");
         }
     }
 
-    private void workloads() {
+    private void addWorkloads() {
         for (String kind : List.of("connector", "job", "plugin")) {
-            List<String> names = findings.stream().filter(finding -> text(finding, "kind").equals(kind)).map(finding -> text(finding, "name")).sorted().toList();
+            List<String> names = checks.stream().filter(check -> text(check, "kind").equals(kind)).map(check -> text(check, "name")).sorted().toList();
             if (!names.isEmpty()) {
-                lines.add(fitted(kind + "s (" + names.size() + "): ", names));
+                lines.add(fitLine(kind + "s (" + names.size() + "): ", names));
             }
         }
     }
 
     /** Adds components that are starting and notes on healthy ones, untruncated, as many as fit on the screen. */
-    private void notes() {
-        List<Map<?, ?>> notes = findings.stream()
-                .filter(finding -> !PROBLEMS.contains(text(finding, "state")) && (!text(finding, "state").equals("OK") || !text(finding, "detail").isEmpty()))
-                .sorted(Comparator.comparing(finding -> text(finding, "state").equals("OK"))).toList();
+    private void addNotes() {
+        List<Map<?, ?>> notes = checks.stream()
+                .filter(check -> !PROBLEMS.contains(text(check, "state")) && (!text(check, "state").equals("OK") || !text(check, "detail").isEmpty()))
+                .sorted(Comparator.comparing(check -> text(check, "state").equals("OK"))).toList();
         int shown = 0;
         if (!notes.isEmpty()) {
             lines.add("notes:");
         }
         // The first one is shown even below a screenful of problems.
-        while (shown < notes.size() && (shown == 0 || height(lines) + height(whole(notes.get(shown))) < LINES)) {
-            lines.addAll(whole(notes.get(shown++)));
+        while (shown < notes.size() && (shown == 0 || height(lines) + height(formatCheck(notes.get(shown))) < LINES)) {
+            lines.addAll(formatCheck(notes.get(shown++)));
         }
         lines.add((shown < notes.size() ? "  and " + (notes.size() - shown) + " more. " : "") + "For details: millrace status --all");
     }
@@ -128,7 +128,7 @@ public final class StatusSummary {
     }
 
     /** Returns a line with as many of the names as fit. */
-    private static String fitted(String start, List<String> names) {
+    private static String fitLine(String start, List<String> names) {
         for (int count = Math.min(names.size(), COLUMNS); count > 0; count--) {
             String line = start + names.stream().limit(count).collect(Collectors.joining(", ")) + (count < names.size() ? " and " + (names.size() - count) + " more" : "");
             if (line.length() <= COLUMNS) {
@@ -138,7 +138,7 @@ public final class StatusSummary {
         return start + "see --all";
     }
 
-    private static String spelled(Duration time) {
+    private static String formatDuration(Duration time) {
         return time.toDays() > 0 ? time.toDays() + " d " + time.toHoursPart() + " h"
                 : time.toHours() > 0 ? time.toHours() + " h " + time.toMinutesPart() + " min"
                 : time.toMinutes() > 0 ? time.toMinutes() + " min" : time.toSeconds() + " s";

@@ -13,8 +13,8 @@ import picocli.CommandLine;
 
 class AclChangeTest {
 
-    private static AclChange parsed(String words) {
-        return CommandLine.populateCommand(new AclChange(), words.split(" "));
+    private static AclChange parsed(String arguments) {
+        return CommandLine.populateCommand(new AclChange(), arguments.split(" "));
     }
 
     /** The first five are what kafka-acls 4.3 adds for the same options. */
@@ -26,9 +26,9 @@ class AclChangeTest {
         "--allow-principal User:a --operation All --group g --resource-pattern-type prefixed | group g*: all",
         "--allow-principal User:a --operation CreateTokens --user-principal User:b | user User:b: create-tokens",
         "a --operation read,write --topic stock,orders* | topic orders*: read, write; topic stock: read, write"})
-    void optionsMeanWhatTheyDoInKafka(String words, String granted) {
-        assertThat(AclText.summary(parsed(words).toGrant())).isEqualTo(granted);
-        assertThat(parsed(words).toGrant()).allMatch(acl -> acl.entry().principal().equals("User:a"));
+    void optionsMeanWhatTheyDoInKafka(String arguments, String granted) {
+        assertThat(AclFormatter.summary(parsed(arguments).toGrant())).isEqualTo(granted);
+        assertThat(parsed(arguments).toGrant()).allMatch(acl -> acl.entry().principal().equals("User:a"));
     }
 
     @ParameterizedTest
@@ -37,17 +37,17 @@ class AclChangeTest {
         "a --operation read --topic a, | not a topic name", "a --consumer --topic t | requires --group", "a --producer --topic t --group g | does not apply to --group",
         "a --operation read --topic t --allow-host example.org | not an IP address", "a --operation read --topic t --deny-host 10.0.0.1 | --deny-principal",
         "user:a --operation read --topic t | use User:a", "a --operation read --topic t --resource-pattern-type match | for list only"})
-    void anAclThatCouldNeverMatchIsRejected(String words, String complaint) {
-        assertThatThrownBy(() -> parsed(words).toGrant()).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(complaint);
+    void anAclThatCouldNeverMatchIsRejected(String arguments, String expectedError) {
+        assertThatThrownBy(() -> parsed(arguments).toGrant()).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(expectedError);
     }
 
     @Test
-    void onlyWhatIsNamedIsRevoked() {
+    void revokesOnlyMatchingAcls() {
         List<AclBinding> existing = new ArrayList<>(parsed("a b --operation read,write --topic t,t*").toGrant());
         existing.addAll(parsed("--deny-principal a --operation delete --topic t").toGrant());
         assertThat(parsed("a --topic t --operation read").toRevoke(existing, false)).containsExactlyElementsOf(parsed("a --topic t --operation read").toGrant());
-        assertThat(AclText.summary(parsed("a --topic t*").toRevoke(existing, false))).isEqualTo("topic t*: read, write");
-        assertThat(AclText.summary(parsed("a").toRevoke(existing, true))).as("a DENY stays").isEqualTo("topic t: read, write; topic t*: read, write");
+        assertThat(AclFormatter.summary(parsed("a --topic t*").toRevoke(existing, false))).isEqualTo("topic t*: read, write");
+        assertThat(AclFormatter.summary(parsed("a").toRevoke(existing, true))).as("a DENY stays").isEqualTo("topic t: read, write; topic t*: read, write");
         assertThat(parsed("a --topic t --allow-host 10.0.0.1").toRevoke(existing, false)).isEmpty();
         assertThatThrownBy(() -> parsed("a").toRevoke(existing, false)).hasMessageContaining("--all");
     }

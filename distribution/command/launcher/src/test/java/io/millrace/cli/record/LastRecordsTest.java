@@ -23,7 +23,7 @@ class LastRecordsTest {
     }
 
     @Test
-    void eachPartitionGivesItsLastOffsetsInOrderWhateverTheTimestamps() {
+    void keepsOffsetOrderWithinAPartitionRegardlessOfTimestamps() {
         Random random = new Random(Seed.get());
         for (int round = 0; round < 200; round++) {
             int count = random.nextInt(1, 20);

@@ -20,8 +20,8 @@ class PositionTest {
     @CsvSource({"10m, 2026-01-31T13:20:00Z", "90s, 2026-01-31T13:28:30Z", "2h, 2026-01-31T11:30:00Z", "7d, 2026-01-24T13:30:00Z",
         "14:00, 2026-01-31T13:00:00Z", "2026-01-30, 2026-01-29T23:00:00Z", "2026-01-30T14:00, 2026-01-30T13:00:00Z",
         "2026-01-30 14:00:05, 2026-01-30T13:00:05Z", "2026-01-30T14:00:00Z, 2026-01-30T14:00:00Z", "2026-01-30T14:00:00+05:30, 2026-01-30T08:30:00Z"})
-    void aTimeIsReadAsPeopleTypeIt(String typed, Instant meant) {
-        assertThat(Position.parse(typed, CLOCK)).isEqualTo(new Position.Time(meant));
+    void parsesCommonTimeFormats(String input, Instant expected) {
+        assertThat(Position.parse(input, CLOCK)).isEqualTo(new Position.Time(expected));
     }
 
     @Test
@@ -33,7 +33,7 @@ class PositionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-1", "yesterday", "25:00", "2026-02-30", "5 m", "99999999999999999999"})
-    void anythingElseIsToldWhatIsUnderstood(String typed) {
-        assertThatThrownBy(() -> Position.parse(typed, CLOCK)).isInstanceOf(IllegalArgumentException.class).hasMessageContainingAll("'" + typed + "'", "beginning", "10m");
+    void rejectsOtherInputAndListsTheValidFormats(String input) {
+        assertThatThrownBy(() -> Position.parse(input, CLOCK)).isInstanceOf(IllegalArgumentException.class).hasMessageContainingAll("'" + input + "'", "beginning", "10m");
     }
 }

@@ -12,7 +12,7 @@ class StatusSummaryTest {
 
     private final List<Map<String, String>> health = new ArrayList<>();
 
-    private void find(String kind, String name, String state, String detail) {
+    private void addCheck(String kind, String name, String state, String detail) {
         health.add(Map.of("kind", kind, "name", name, "state", state, "detail", detail));
     }
 
@@ -26,10 +26,10 @@ class StatusSummaryTest {
     @Test
     void aHealthyClusterFitsOneScreenHoweverMuchItRuns() {
         for (int i = 0; i < 200; i++) {
-            find("connector", "orders-" + i, "OK", "a remark");
-            find("task", "orders-" + i + "-0", "OK", "");
-            find("job", "totals-" + i, "OK", "");
-            find("plugin", "plugin-" + i, "OK", "");
+            addCheck("connector", "orders-" + i, "OK", "a remark");
+            addCheck("task", "orders-" + i + "-0", "OK", "");
+            addCheck("job", "totals-" + i, "OK", "");
+            addCheck("plugin", "plugin-" + i, "OK", "");
         }
         assertThat(summary("OK")).hasSizeLessThan(24).allMatch(line -> line.length() <= 100).startsWith("state: OK")
                 .contains("nodes: 3 of 3 live", "  connector orders-0: a remark").anyMatch(line -> line.startsWith("connectors (200): orders-0, "))
@@ -37,7 +37,7 @@ class StatusSummaryTest {
     }
 
     @Test
-    void laggingPartitionsOfUsersAreNamedBeforeInternalOnes() {
+    void listsLaggingUserPartitionsBeforeInternalOnes() {
         List<?> lagging = IntStream.range(0, 9).mapToObj(i -> Map.of("topic", i < 8 ? "__consumer_offsets" : "orders", "partition", i % 8, "leader", 1, "not_in_sync", List.of(3))).toList();
         assertThat(StatusSummary.of(Map.of("state", "DEGRADED", "lagging", lagging), null)).containsSequence("lagging:", "  orders 0  leader=1  [3] not in the ISR");
     }
@@ -45,10 +45,10 @@ class StatusSummaryTest {
     @Test
     void problemsComeFirstTheWorstOnTopAndAreNeverShortened() {
         String advice = "it waits for a replica; ".repeat(20) + "run 'some command --with options'";
-        find("connector", "fine", "OK", "");
-        IntStream.range(0, 40).forEach(i -> find("partition", "orders-" + i, "DEGRADED", advice));
-        find("task", "sink-0", "FAILED", "no \u001b[2J table");
-        find("job", "totals", "STARTING", "waits for a topic");
+        addCheck("connector", "fine", "OK", "");
+        IntStream.range(0, 40).forEach(i -> addCheck("partition", "orders-" + i, "DEGRADED", advice));
+        addCheck("task", "sink-0", "FAILED", "no \u001b[2J table");
+        addCheck("job", "totals", "STARTING", "waits for a topic");
         assertThat(summary("FAILED")).startsWith("state: FAILED", "  FAILED task sink-0: no \\x1b[2J table", "  DEGRADED partition orders-0: " + advice)
                 .contains("  DEGRADED partition orders-39: " + advice, "  STARTING job totals: waits for a topic");
     }

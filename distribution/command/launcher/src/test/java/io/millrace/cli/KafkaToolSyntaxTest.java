@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-class KafkaSpellingTest {
+class KafkaToolSyntaxTest {
 
     private static final CommandLine ALL = new CommandLine(new Main());
 
@@ -21,20 +21,20 @@ class KafkaSpellingTest {
         "reset | group --reset-offsets --group g --all-topics --to-earliest --execute", "produce | produce --broker-list b:1 --topic t --producer.config c",
         "consume | consume --topic t --from-beginning --max-messages 1 --group g --consumer.config c --isolation-level read_committed",
         "consume | consume --topic t --partition 0 --offset earliest", "revoke | acl --remove --allow-principal User:a --operation Read --topic t --force"})
-    void whatKafkasScriptsTakeIsUnderstood(String command, String typed) {
-        assertThat(ALL.parseArgs(KafkaSpelling.withSubcommand(typed.split(" "))).asCommandLineList().getLast().getCommandName()).isEqualTo(command);
+    void acceptsTheSyntaxOfKafkasTools(String command, String commandLine) {
+        assertThat(ALL.parseArgs(KafkaToolSyntax.withSubcommand(commandLine.split(" "))).asCommandLineList().getLast().getCommandName()).isEqualTo(command);
     }
 
     @Test
     void argumentsOfASubcommandAreLeftAlone() {
-        assertThat(KafkaSpelling.withSubcommand("topic", "describe", "--", "--delete")).containsExactly("topic", "describe", "--", "--delete");
+        assertThat(KafkaToolSyntax.withSubcommand("topic", "describe", "--", "--delete")).containsExactly("topic", "describe", "--", "--delete");
     }
 
     @Test
     void aNameIsRequiredAndMustNotContradictItself() {
-        assertThat(KafkaSpelling.names(ALL, "topic", List.of("a"), List.of("b"))).containsExactly("a", "b");
-        assertThatThrownBy(() -> KafkaSpelling.name(ALL, "topic", null, null)).hasMessageContaining("the topic is missing");
-        assertThatThrownBy(() -> KafkaSpelling.name(ALL, "topic", "a", "b")).hasMessageContaining("both a and b");
+        assertThat(KafkaToolSyntax.names(ALL, "topic", List.of("a"), List.of("b"))).containsExactly("a", "b");
+        assertThatThrownBy(() -> KafkaToolSyntax.name(ALL, "topic", null, null)).hasMessageContaining("the topic is missing");
+        assertThatThrownBy(() -> KafkaToolSyntax.name(ALL, "topic", "a", "b")).hasMessageContaining("both a and b");
     }
 
     @Test

@@ -27,18 +27,18 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Consumes partitions by manual assignment, without joining a group. With a group id, it starts at the committed
  * offsets and commits the printed records. Not thread-safe.
  */
-final class Reader implements AutoCloseable {
+final class RecordReader implements AutoCloseable {
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     /** Factor by which the search range grows if it had too few matching records. */
-    private static final int WIDER = 10;
+    private static final int RANGE_GROWTH_FACTOR = 10;
 
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Offsets offsets;
     private final Collection<TopicPartition> partitions = new ArrayList<>();
     private final KeyFilter keys;
     private final String group;
-    private final RecordLines lines;
+    private final RecordPrinter printer;
     private Map<TopicPartition, Long> lastCommitted = Map.of();
 
     /**
@@ -46,7 +46,7 @@ final class Reader implements AutoCloseable {
      * @param group null for none
      * @param waitForTopics whether to wait for topics that do not exist yet
      */
-    Reader(Map<String, Object> settings, Collection<String> topics, Integer partition, KeyFilter keys, String group, RecordLines lines, boolean patient)
+    RecordReader(Map<String, Object> settings, Collection<String> topics, Integer partition, KeyFilter keys, String group, RecordPrinter printer, boolean waitForTopics)
             throws IOException, InterruptedException {
         settings.putIfAbsent("isolation.level", "read_committed");
         settings.putIfAbsent("auto.offset.reset", "earliest");
@@ -57,35 +57,35 @@ final class Reader implements AutoCloseable {
         }
         try {
             consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        } catch (KafkaException wrong) {
-            throw Answers.told(wrong);
+        } catch (KafkaException e) {
+            throw KafkaResults.toIOException(e);
         }
         this.offsets = Offsets.of(consumer);
         this.keys = keys;
         this.group = group;
-        this.lines = lines;
+        this.printer = printer;
         try {
             for (String topic : topics) {
-                find(topic, partition, patient);
+                addPartitions(topic, partition, waitForTopics);
             }
             consumer.assign(partitions);
-        } catch (KafkaException | IOException failed) {
+        } catch (KafkaException | IOException e) {
             consumer.close();
-            throw Answers.told(failed);
+            throw KafkaResults.toIOException(e);
         }
     }
 
-    private void find(String topic, Integer partition, boolean patient) throws IOException, InterruptedException {
+    private void addPartitions(String topic, Integer partition, boolean waitForTopics) throws IOException, InterruptedException {
         List<PartitionInfo> found = consumer.partitionsFor(topic);
         if (found == null || found.isEmpty()) {
-            IOException absent = Answers.absent("topic", topic, consumer.listTopics().keySet());
-            if (!patient) {
-                throw absent;
+            IOException notFound = KafkaResults.notFound("topic", topic, consumer.listTopics().keySet());
+            if (!waitForTopics) {
+                throw notFound;
             }
-            System.err.println("waiting: " + absent.getMessage());
+            System.err.println("waiting: " + notFound.getMessage());
         }
         while (found == null || found.isEmpty()) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN.toMillis());
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL.toMillis());
             found = consumer.partitionsFor(topic);
         }
         if (partition != null && found.stream().noneMatch(each -> each.partition() == partition)) {
@@ -105,8 +105,8 @@ final class Reader implements AutoCloseable {
         if (group != null) {
             try {
                 consumer.committed(new HashSet<>(partitions)).forEach((partition, committed) -> start.compute(partition, (_, first) -> committed == null ? first : committed.offset()));
-            } catch (KafkaException failed) {
-                throw Answers.told(failed);
+            } catch (KafkaException e) {
+                throw KafkaResults.toIOException(e);
             }
             // Fails while the group has members, before anything is printed.
             commit(start);
@@ -115,34 +115,34 @@ final class Reader implements AutoCloseable {
     }
 
     /** Prints the last records, oldest first, and seeks to the end. */
-    void last(int count) throws IOException, InterruptedException {
+    void printLast(int count) throws IOException, InterruptedException {
         Map<TopicPartition, Long> beginning = offsets.beginning(partitions);
         Map<TopicPartition, Long> end = offsets.end(partitions);
         Map<TopicPartition, Long> from = new HashMap<>(end);
         LastRecords found = new LastRecords(count);
-        for (List<TopicPartition> wider = List.copyOf(partitions); !wider.isEmpty();) {
-            for (TopicPartition partition : wider) {
-                long span = Math.max(count, WIDER * (end.get(partition) - from.get(partition)));
+        for (List<TopicPartition> toExtend = List.copyOf(partitions); !toExtend.isEmpty();) {
+            for (TopicPartition partition : toExtend) {
+                long span = Math.max(count, RANGE_GROWTH_FACTOR * (end.get(partition) - from.get(partition)));
                 from.put(partition, Math.max(beginning.get(partition), end.get(partition) - span));
             }
             found = lastBetween(from, end, count);
-            wider = partitions.stream().filter(partition -> from.get(partition) > beginning.get(partition)).filter(found::needsEarlier).toList();
+            toExtend = partitions.stream().filter(partition -> from.get(partition) > beginning.get(partition)).filter(found::needsEarlier).toList();
         }
         for (ConsumerRecord<byte[], byte[]> record : found.records()) {
-            lines.print(record);
+            printer.print(record);
         }
-        lines.flush();
+        printer.flush();
         end.forEach(consumer::seek);
     }
 
     private LastRecords lastBetween(Map<TopicPartition, Long> from, Map<TopicPartition, Long> end, int count) throws IOException {
         LastRecords found = new LastRecords(count);
         from.forEach(consumer::seek);
-        while (!isAt(end)) {
+        while (!hasReached(end)) {
             List<ConsumerRecord<byte[], byte[]>> records = poll(end);
-            BitSet sought = keys.matches(records);
+            BitSet matches = keys.matches(records);
             for (int i = 0; i < records.size(); i++) {
-                found.add(records.get(i), sought.get(i));
+                found.add(records.get(i), matches.get(i));
             }
         }
         return found;
@@ -151,17 +151,17 @@ final class Reader implements AutoCloseable {
     /** @param follow whether to wait for new records at the end */
     void read(boolean follow) throws IOException, InterruptedException {
         Map<TopicPartition, Long> end = new HashMap<>(follow ? Map.of() : offsets.end(partitions));
-        while (!lines.isFull() && (follow || !isAt(end))) {
+        while (!printer.isDone() && (follow || !hasReached(end))) {
             List<ConsumerRecord<byte[], byte[]>> records = poll(end);
-            BitSet sought = keys.matches(records);
+            BitSet matches = keys.matches(records);
             int done = 0;
-            for (; done < records.size() && !lines.isFull(); done++) {
-                if (sought.get(done)) {
-                    lines.print(records.get(done));
+            for (; done < records.size() && !printer.isDone(); done++) {
+                if (matches.get(done)) {
+                    printer.print(records.get(done));
                 }
             }
-            lines.flush();
-            if (group != null && !lines.isBroken()) {
+            printer.flush();
+            if (group != null && !printer.hasWriteError()) {
                 commitUpTo(records.subList(done, records.size()), end);
             }
         }
@@ -184,29 +184,29 @@ final class Reader implements AutoCloseable {
         try {
             consumer.commitSync(positions);
             lastCommitted = next;
-        } catch (CommitFailedException | RebalanceInProgressException inUse) {
-            throw new IOException("group " + group + " has active members, and consume does not join the group; stop them, or use another group", inUse);
-        } catch (KafkaException failed) {
-            throw Answers.told(failed);
+        } catch (CommitFailedException | RebalanceInProgressException e) {
+            throw new IOException("group " + group + " has active members, and consume does not join the group; stop them, or use another group", e);
+        } catch (KafkaException e) {
+            throw KafkaResults.toIOException(e);
         }
     }
 
     /** @param end exclusive end offsets; partitions without an entry have no limit */
     private List<ConsumerRecord<byte[], byte[]>> poll(Map<TopicPartition, Long> end) throws IOException {
         try {
-            ConsumerRecords<byte[], byte[]> polled = consumer.poll(LOOK_AGAIN);
+            ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL_INTERVAL);
             List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>(polled.count());
             for (TopicPartition partition : polled.partitions()) {
                 long limit = end.getOrDefault(partition, Long.MAX_VALUE);
                 polled.records(partition).stream().filter(record -> record.offset() < limit).forEach(records::add);
             }
             return records;
-        } catch (KafkaException failed) {
-            throw Answers.told(failed);
+        } catch (KafkaException e) {
+            throw KafkaResults.toIOException(e);
         }
     }
 
-    private boolean isAt(Map<TopicPartition, Long> end) {
+    private boolean hasReached(Map<TopicPartition, Long> end) {
         return end.entrySet().stream().allMatch(each -> consumer.position(each.getKey()) >= each.getValue());
     }
 

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class LinesTest {
+class LineReaderTest {
 
     @Test
-    void lineEndsAndTheMarkOfWindowsBelongToNoLine() throws IOException {
+    void stripsLineEndingsAndTheByteOrderMark() throws IOException {
         assertThat(read("\ufeffa\r\n\r\nb\rc\nlast", 100)).containsExactly("a", "", "b\rc", "last");
         assertThat(read("one\n", 100)).containsExactly("one");
         assertThat(read("", 100)).isEmpty();
@@ -24,20 +24,20 @@ class LinesTest {
 
     @Test
     void bytesAreNotDecoded() throws IOException {
-        Lines lines = new Lines(new ByteArrayInputStream(new byte[] {(byte) 0xff, 0, (byte) 0xe4, '\n', 1}), 100);
+        LineReader lines = new LineReader(new ByteArrayInputStream(new byte[] {(byte) 0xff, 0, (byte) 0xe4, '\n', 1}), 100);
         assertThat(lines.next()).containsExactly(0xff, 0, 0xe4);
         assertThat(lines.next()).containsExactly(1);
         assertThat(lines.next()).isNull();
     }
 
     @Test
-    void aLineBeyondTheLimitIsRefusedWithItsNumber() {
+    void rejectsALineOverTheLimitWithItsNumber() {
         assertThatThrownBy(() -> read("short\n" + "x".repeat(11), 10)).isInstanceOf(IOException.class).hasMessageContaining("line 2");
     }
 
     /** Lines end inside, at the edge of, and between the chunks that a pipe delivers. */
     @Test
-    void anyLinesInAnyPiecesComeOutAsTheyWentIn() throws IOException {
+    void readsRandomLinesFromRandomChunks() throws IOException {
         for (int seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             List<byte[]> expected = new ArrayList<>();
@@ -51,7 +51,7 @@ class LinesTest {
                 all.writeBytes(line);
                 all.write('\n');
             }
-            Lines lines = new Lines(pieces(all.toByteArray(), random), 1 << 20);
+            LineReader lines = new LineReader(chunked(all.toByteArray(), random), 1 << 20);
             List<byte[]> found = new ArrayList<>();
             for (byte[] line = lines.next(); line != null; line = lines.next()) {
                 found.add(line);
@@ -61,7 +61,7 @@ class LinesTest {
         }
     }
 
-    private static InputStream pieces(byte[] bytes, Random random) {
+    private static InputStream chunked(byte[] bytes, Random random) {
         return new ByteArrayInputStream(bytes) {
             @Override
             public synchronized int read(byte[] into, int offset, int length) {
@@ -71,7 +71,7 @@ class LinesTest {
     }
 
     private static List<String> read(String text, int limit) throws IOException {
-        Lines lines = new Lines(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), limit);
+        LineReader lines = new LineReader(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), limit);
         List<String> found = new ArrayList<>();
         for (byte[] line = lines.next(); line != null; line = lines.next()) {
             found.add(new String(line, StandardCharsets.UTF_8));

@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /** Accepts the syntax of Kafka's tools: actions as options, and names after {@code --topic} or {@code --group}. */
-final class KafkaSpelling {
+final class KafkaToolSyntax {
 
     /** For each command, maps an option of Kafka's tool to the equivalent subcommand. */
     private static final Map<String, Map<String, String>> ACTIONS = Map.of(
@@ -15,16 +15,16 @@ final class KafkaSpelling {
             "group", Map.of("--list", "list", "--describe", "describe", "--reset-offsets", "reset", "--delete", "delete"),
             "acl", Map.of("--list", "list", "--add", "grant", "--remove", "revoke"));
 
-    private KafkaSpelling() {}
+    private KafkaToolSyntax() {}
 
     /** Rewrites {@code topic --list} as {@code topic list}, wherever the option is. Leaves other arguments as is. */
     static String[] withSubcommand(String... arguments) {
         Map<String, String> actions = arguments.length > 1 && arguments[1].startsWith("-") ? ACTIONS.get(arguments[0]) : null;
         for (int i = 1; actions != null && i < arguments.length; i++) {
             if (actions.containsKey(arguments[i])) {
-                List<String> words = new ArrayList<>(List.of(arguments));
-                words.add(1, actions.get(words.remove(i)));
-                return words.toArray(String[]::new);
+                List<String> rewritten = new ArrayList<>(List.of(arguments));
+                rewritten.add(1, actions.get(rewritten.remove(i)));
+                return rewritten.toArray(String[]::new);
             }
         }
         return arguments;

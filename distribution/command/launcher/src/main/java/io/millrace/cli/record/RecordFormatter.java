@@ -16,22 +16,22 @@ import org.apache.kafka.common.header.Header;
  * @param format a template with placeholders such as {@code %v}; null for the key (if any), a tab and the value
  * @param escape whether to escape unprintable bytes, because the output is a terminal
  */
-public record RecordText(String format, Form key, Form value, boolean safe) {
+public record RecordFormatter(String format, SerdeType keyType, SerdeType valueType, boolean escape) {
 
     /** The placeholders of a format, for help and error messages. */
-    public static final String SIGNS = "%%k key, %%v value, %%t topic, %%p partition, %%o offset, %%T timestamp, %%h headers, \\t, \\n";
+    public static final String PLACEHOLDERS = "%%k key, %%v value, %%t topic, %%p partition, %%o offset, %%T timestamp, %%h headers, \\t, \\n";
 
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     /** @throws IllegalArgumentException for an unknown placeholder */
-    public RecordText {
+    public RecordFormatter {
         for (int i = 0; format != null && i < format.length(); i++) {
-            char sign = format.charAt(i);
-            if (sign == '%' || sign == '\\') {
+            char c = format.charAt(i);
+            if (c == '%' || c == '\\') {
                 i++;
-                if (i == format.length() || (sign == '%' ? "kvstpoTh%" : "tnr0\\").indexOf(format.charAt(i)) < 0) {
+                if (i == format.length() || (c == '%' ? "kvstpoTh%" : "tnr0\\").indexOf(format.charAt(i)) < 0) {
                     throw new IllegalArgumentException("'" + format.substring(i - 1, Math.min(i + 1, format.length())) + "' is not a valid placeholder; use "
-                            + SIGNS.replace("%%", "%"));
+                            + PLACEHOLDERS.replace("%%", "%"));
                 }
             }
         }
@@ -42,10 +42,10 @@ public record RecordText(String format, Form key, Form value, boolean safe) {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         if (format == null) {
             if (record.key() != null) {
-                line.writeBytes(text(record.key(), key));
+                line.writeBytes(text(record.key(), keyType));
                 line.write('\t');
             }
-            line.writeBytes(text(record.value(), value));
+            line.writeBytes(text(record.value(), valueType));
         } else {
             fill(line, record);
         }
@@ -56,8 +56,8 @@ public record RecordText(String format, Form key, Form value, boolean safe) {
     private void fill(ByteArrayOutputStream line, ConsumerRecord<byte[], byte[]> record) {
         String rest = format.endsWith("\\n") && !format.endsWith("\\\\n") ? format.substring(0, format.length() - 2) : format;
         for (int i = 0; i < rest.length(); i++) {
-            char sign = rest.charAt(i);
-            if (sign == '\\') {
+            char c = rest.charAt(i);
+            if (c == '\\') {
                 line.write(switch (rest.charAt(++i)) {
                     case 't' -> '\t';
                     case 'n' -> '\n';
@@ -65,7 +65,7 @@ public record RecordText(String format, Form key, Form value, boolean safe) {
                     case '0' -> 0;
                     default -> '\\';
                 });
-            } else if (sign == '%') {
+            } else if (c == '%') {
                 line.writeBytes(field(rest.charAt(++i), record));
             } else {
                 int code = rest.codePointAt(i);
@@ -75,10 +75,10 @@ public record RecordText(String format, Form key, Form value, boolean safe) {
         }
     }
 
-    private byte[] field(char sign, ConsumerRecord<byte[], byte[]> record) {
-        return switch (sign) {
-            case 'k' -> text(record.key(), key);
-            case 'v', 's' -> text(record.value(), value);
+    private byte[] field(char c, ConsumerRecord<byte[], byte[]> record) {
+        return switch (c) {
+            case 'k' -> text(record.key(), keyType);
+            case 'v', 's' -> text(record.value(), valueType);
             case 't' -> bytes(record.topic());
             case 'p' -> bytes(Integer.toString(record.partition()));
             case 'o' -> bytes(Long.toString(record.offset()));
@@ -91,18 +91,18 @@ public record RecordText(String format, Form key, Form value, boolean safe) {
     private byte[] headers(ConsumerRecord<byte[], byte[]> record) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (Header header : record.headers()) {
-            all.writeBytes(bytes((all.size() == 0 ? "" : ",") + (safe ? Printable.of(header.key()) : header.key()) + "="));
-            all.writeBytes(text(header.value(), Form.TEXT));
+            all.writeBytes(bytes((all.size() == 0 ? "" : ",") + (escape ? Printable.of(header.key()) : header.key()) + "="));
+            all.writeBytes(text(header.value(), SerdeType.TEXT));
         }
         return all.toByteArray();
     }
 
-    private byte[] text(byte[] bytes, Form form) {
+    private byte[] text(byte[] bytes, SerdeType type) {
         if (bytes == null) {
-            return NOTHING;
+            return EMPTY;
         }
-        Object read = form.read(bytes);
-        return read != null ? bytes(read.toString()) : safe ? bytes(Printable.of(bytes)) : bytes;
+        Object deserialized = type.deserialize(bytes);
+        return deserialized != null ? bytes(deserialized.toString()) : escape ? bytes(Printable.of(bytes)) : bytes;
     }
 
     private static byte[] bytes(String text) {
@@ -116,26 +116,26 @@ public record RecordText(String format, Form key, Form value, boolean safe) {
         fields.put("partition", record.partition());
         fields.put("offset", record.offset());
         fields.put("timestamp", record.timestamp());
-        put(fields, "key", record.key(), key);
-        put(fields, "value", record.value(), value);
+        put(fields, "key", record.key(), keyType);
+        put(fields, "value", record.value(), valueType);
         List<Object> headers = new ArrayList<>();
         for (Header header : record.headers()) {
             Map<String, Object> described = new LinkedHashMap<>();
             described.put("name", header.key());
-            put(described, "value", header.value(), Form.TEXT);
+            put(described, "value", header.value(), SerdeType.TEXT);
             headers.add(described);
         }
         fields.put("headers", headers);
         return fields;
     }
 
-    private static void put(Map<String, Object> fields, String name, byte[] bytes, Form form) {
-        Object read = bytes == null ? null : form.read(bytes);
-        String text = bytes == null || read != null ? null : Printable.utf8(bytes);
-        if (bytes != null && read == null && text == null) {
+    private static void put(Map<String, Object> fields, String name, byte[] bytes, SerdeType type) {
+        Object deserialized = bytes == null ? null : type.deserialize(bytes);
+        String text = bytes == null || deserialized != null ? null : Printable.utf8(bytes);
+        if (bytes != null && deserialized == null && text == null) {
             fields.put(name + "_base64", Base64.getEncoder().encodeToString(bytes));
         } else {
-            fields.put(name, read != null ? read : text);
+            fields.put(name, deserialized != null ? deserialized : text);
         }
     }
 }

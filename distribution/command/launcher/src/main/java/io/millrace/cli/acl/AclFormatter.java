@@ -14,17 +14,17 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Formats ACLs as table rows or as a one-line summary, in a stable order. */
-public final class AclText {
+public final class AclFormatter {
 
     private static final Comparator<AclBinding> ORDER = Comparator.comparing((AclBinding acl) -> acl.entry().principal())
             .thenComparing(acl -> acl.entry().permissionType()).thenComparing(acl -> acl.pattern().resourceType()).thenComparing(acl -> acl.pattern().name())
             .thenComparing(acl -> acl.pattern().patternType()).thenComparing(acl -> acl.entry().host()).thenComparing(acl -> acl.entry().operation());
 
-    private AclText() {}
+    private AclFormatter() {}
 
     /** Returns one row per ACL, with the constant names of Kafka's admin API as values. */
     public static List<Map<String, Object>> rows(Collection<AclBinding> acls) {
-        return acls.stream().sorted(ORDER).map(AclText::row).toList();
+        return acls.stream().sorted(ORDER).map(AclFormatter::row).toList();
     }
 
     private static Map<String, Object> row(AclBinding acl) {
@@ -42,13 +42,13 @@ public final class AclText {
     /** Returns a summary such as {@code topic orders: write, create; group *: read}. */
     public static String summary(Collection<AclBinding> acls) {
         Map<String, List<String>> operations = new LinkedHashMap<>();
-        acls.stream().sorted(ORDER).forEach(acl -> operations.computeIfAbsent(subject(acl), _ -> new ArrayList<>()).add(AclNames.spelled(acl.entry().operation())));
+        acls.stream().sorted(ORDER).forEach(acl -> operations.computeIfAbsent(subject(acl), _ -> new ArrayList<>()).add(AclNames.format(acl.entry().operation())));
         return operations.entrySet().stream().map(each -> each.getKey() + ": " + String.join(", ", each.getValue())).collect(Collectors.joining("; "));
     }
 
     private static String subject(AclBinding acl) {
         ResourcePattern resource = acl.pattern();
-        return (acl.entry().permissionType() == AclPermissionType.DENY ? "DENY " : "") + AclNames.spelled(resource.resourceType())
+        return (acl.entry().permissionType() == AclPermissionType.DENY ? "DENY " : "") + AclNames.format(resource.resourceType())
                 + (resource.resourceType() == ResourceType.CLUSTER ? "" : " " + resource.name() + (resource.patternType() == PatternType.PREFIXED ? "*" : ""))
                 + (acl.entry().host().equals("*") ? "" : " from " + acl.entry().host());
     }

@@ -1,6 +1,6 @@
 package io.millrace.cli;
 
-import io.millrace.cli.record.Draft;
+import io.millrace.cli.record.InputRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +20,11 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Produces records to one topic asynchronously and remembers the first failure. Not thread-safe. */
-final class Writer implements AutoCloseable {
+final class RecordWriter implements AutoCloseable {
 
-    private record Failure(String what, int bytes, Exception cause) {}
+    private record Failure(String label, int bytes, Exception cause) {}
 
-    private static final int WAIT_MILLIS = 10_000;
+    private static final int MAX_BLOCK_MS = 10_000;
 
     private final String topic;
     private final Integer partition;
@@ -36,58 +36,58 @@ final class Writer implements AutoCloseable {
     private final AtomicReference<Failure> failure = new AtomicReference<>();
 
     /** @param json whether to print each record's partition and offset */
-    Writer(Map<String, Object> settings, String topic, Integer partition, List<Header> headers, boolean json) throws IOException {
+    RecordWriter(Map<String, Object> settings, String topic, Integer partition, List<Header> headers, boolean json) throws IOException {
         this.topic = topic;
         this.partition = partition;
         this.headers = headers;
         this.json = json;
-        settings.putIfAbsent("max.block.ms", WAIT_MILLIS);
-        settings.putIfAbsent("delivery.timeout.ms", 3 * WAIT_MILLIS);
+        settings.putIfAbsent("max.block.ms", MAX_BLOCK_MS);
+        settings.putIfAbsent("delivery.timeout.ms", 3 * MAX_BLOCK_MS);
         try {
             producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-        } catch (KafkaException wrong) {
-            throw Answers.told(wrong);
+        } catch (KafkaException e) {
+            throw KafkaResults.toIOException(e);
         }
     }
 
     /** @throws IOException if this or an earlier record failed */
-    void write(Draft draft) throws IOException {
+    void write(InputRecord record) throws IOException {
         throwFailure();
-        String what = draft.what();
-        Long timestamp = draft.timestamp();
-        int bytes = draft.value() == null ? 0 : draft.value().length;
+        String label = record.label();
+        Long timestamp = record.timestamp();
+        int bytes = record.value() == null ? 0 : record.value().length;
         try {
-            producer.send(new ProducerRecord<>(topic, partition != null ? partition : draft.partition(), timestamp, draft.key(), draft.value(),
-                    Stream.concat(headers.stream(), draft.headers().stream()).toList()), (place, failed) -> {
-                if (failed != null) {
-                    failure.compareAndSet(null, new Failure(what, bytes, failed));
+            producer.send(new ProducerRecord<>(topic, partition != null ? partition : record.partition(), timestamp, record.key(), record.value(),
+                    Stream.concat(headers.stream(), record.headers().stream()).toList()), (metadata, e) -> {
+                if (e != null) {
+                    failure.compareAndSet(null, new Failure(label, bytes, e));
                     return;
                 }
                 written.incrementAndGet();
-                tell(place);
-                if (timestamp != null && timestamp != place.timestamp() && !hasWarnedOfTimestamps.getAndSet(true)) {
+                printMetadata(metadata);
+                if (timestamp != null && timestamp != metadata.timestamp() && !hasWarnedOfTimestamps.getAndSet(true)) {
                     System.err.println("warning: timestamps are not preserved, because " + topic + " has message.timestamp.type=LogAppendTime");
                 }
             });
-        } catch (KafkaException failed) {
-            failure.compareAndSet(null, new Failure(what, bytes, failed));
+        } catch (KafkaException e) {
+            failure.compareAndSet(null, new Failure(label, bytes, e));
         }
         throwFailure();
     }
 
     /** Returns the partition count. Like a produce request, this triggers auto-creation of a missing topic. */
-    int partitions(String what) throws IOException {
+    int partitionCount(String label) throws IOException {
         try {
             return producer.partitionsFor(topic).size();
-        } catch (KafkaException failed) {
-            throw told(new Failure(what, 0, failed));
+        } catch (KafkaException e) {
+            throw toIOException(new Failure(label, 0, e));
         }
     }
 
-    private void tell(RecordMetadata place) {
+    private void printMetadata(RecordMetadata metadata) {
         if (json) {
-            System.out.println(Json.line(Topics.row("topic", place.topic(), "partition", place.partition(), "offset", place.offset(),
-                    "timestamp", place.timestamp())));
+            System.out.println(Json.line(Topics.row("topic", metadata.topic(), "partition", metadata.partition(), "offset", metadata.offset(),
+                    "timestamp", metadata.timestamp())));
         }
     }
 
@@ -99,7 +99,7 @@ final class Writer implements AutoCloseable {
     }
 
     /** Returns a suffix for an error message that says how many records were written. */
-    String before() {
+    String writtenSuffix() {
         producer.flush();
         long count = written.get();
         return count == 0 ? "" : "; " + count + (count == 1 ? " record was written" : " records were written");
@@ -108,28 +108,28 @@ final class Writer implements AutoCloseable {
     private void throwFailure() throws IOException {
         Failure first = failure.get();
         if (first != null) {
-            throw told(first);
+            throw toIOException(first);
         }
     }
 
-    private IOException told(Failure first) {
+    private IOException toIOException(Failure first) {
         Exception cause = first.cause();
         if (cause instanceof RecordTooLargeException) {
-            return new IOException(first.what() + " is " + first.bytes() + " bytes, which exceeds the limit of topic " + topic + "; raise it with 'millrace topic alter " + topic
-                    + " --set max.message.bytes=N'" + before(), cause);
+            return new IOException(first.label() + " is " + first.bytes() + " bytes, which exceeds the limit of topic " + topic + "; raise it with 'millrace topic alter " + topic
+                    + " --set max.message.bytes=N'" + writtenSuffix(), cause);
         }
         if (cause instanceof TimeoutException && cause.getMessage().contains("not present in metadata")) {
             if (cause.getMessage().startsWith("Partition")) {
-                return new IOException(first.what() + ": topic " + topic + " has no " + (partition == null ? "such partition" : "partition " + partition)
-                        + "; 'millrace topic describe " + topic + "' shows its partitions" + before(), cause);
+                return new IOException(first.label() + ": topic " + topic + " has no " + (partition == null ? "such partition" : "partition " + partition)
+                        + "; 'millrace topic describe " + topic + "' shows its partitions" + writtenSuffix(), cause);
             }
             // Without a broker's error as the cause, no broker responded at all.
             if (cause.getCause() instanceof UnknownTopicOrPartitionException || cause.getCause() instanceof LeaderNotAvailableException) {
-                return new IOException("topic " + topic + " does not exist after " + WAIT_MILLIS / 1000 + " s: automatic topic creation is disabled or slow; create it with 'millrace topic create "
+                return new IOException("topic " + topic + " does not exist after " + MAX_BLOCK_MS / 1000 + " s: automatic topic creation is disabled or slow; create it with 'millrace topic create "
                         + topic + "'", cause);
             }
         }
-        return new IOException(first.what() + ": " + Answers.told(cause).getMessage() + before(), cause);
+        return new IOException(first.label() + ": " + KafkaResults.toIOException(cause).getMessage() + writtenSuffix(), cause);
     }
 
     @Override

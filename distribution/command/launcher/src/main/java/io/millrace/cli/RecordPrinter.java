@@ -1,6 +1,6 @@
 package io.millrace.cli;
 
-import io.millrace.cli.record.RecordText;
+import io.millrace.cli.record.RecordFormatter;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,66 +10,66 @@ import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Prints records to standard output until the limit is reached or the output is closed. Not thread-safe. */
-final class RecordLines {
+final class RecordPrinter {
 
-    private static final int BUFFER = 1 << 16;
+    private static final int BUFFER_BYTES = 1 << 16;
 
-    private final RecordText text;
+    private final RecordFormatter formatter;
     private final boolean json;
-    private final OutputStream out = new BufferedOutputStream(System.out, BUFFER);
+    private final OutputStream out = new BufferedOutputStream(System.out, BUFFER_BYTES);
     private final TopicConverters converters;
-    private final List<ConsumerRecord<byte[], byte[]>> waiting = new ArrayList<>();
-    private long missing;
+    private final List<ConsumerRecord<byte[], byte[]>> pending = new ArrayList<>();
+    private long remaining;
     private boolean closed;
 
     /** @param converters null to print records without conversion */
-    RecordLines(RecordText text, boolean json, long limit, TopicConverters converters) {
-        this.text = text;
+    RecordPrinter(RecordFormatter formatter, boolean json, long limit, TopicConverters converters) {
+        this.formatter = formatter;
         this.json = json;
-        this.missing = limit;
+        this.remaining = limit;
         this.converters = converters;
     }
 
     /** Prints a record. It may be buffered until the next {@link #flush}. */
     void print(ConsumerRecord<byte[], byte[]> record) throws IOException {
-        if (isFull()) {
+        if (isDone()) {
             return;
         }
-        missing--;
+        remaining--;
         if (converters == null) {
             write(record);
         } else {
-            waiting.add(record);
+            pending.add(record);
         }
     }
 
     private void write(ConsumerRecord<byte[], byte[]> record) throws IOException {
         try {
-            out.write(json ? (Json.line(text.fields(record)) + "\n").getBytes(StandardCharsets.UTF_8) : text.line(record));
-        } catch (IllegalArgumentException other) {
+            out.write(json ? (Json.line(formatter.fields(record)) + "\n").getBytes(StandardCharsets.UTF_8) : formatter.line(record));
+        } catch (IllegalArgumentException e) {
             out.flush();
-            throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": " + other.getMessage(), other);
+            throw new IOException("offset " + record.offset() + " of partition " + record.partition() + ": " + e.getMessage(), e);
         }
     }
 
     /** Flushes the output and checks for errors. {@link StandardOutput} distinguishes broken pipes from full disks. */
     void flush() throws IOException {
-        if (!waiting.isEmpty()) {
-            for (ConsumerRecord<byte[], byte[]> record : converters.read(waiting)) {
+        if (!pending.isEmpty()) {
+            for (ConsumerRecord<byte[], byte[]> record : converters.read(pending)) {
                 write(record);
             }
-            waiting.clear();
+            pending.clear();
         }
         out.flush();
         closed = System.out.checkError();
     }
 
     /** Returns whether printed records may have been lost. */
-    boolean isBroken() {
+    boolean hasWriteError() {
         return closed;
     }
 
-    boolean isFull() {
-        return missing == 0 || closed;
+    boolean isDone() {
+        return remaining == 0 || closed;
     }
 }

@@ -11,23 +11,23 @@ import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Waits for the results of Kafka requests and translates failures into errors for the user. */
-final class Answers {
+final class KafkaResults {
 
-    private static final int MISTAKES = 2;
+    private static final int MAX_EDIT_DISTANCE = 2;
 
-    private Answers() {}
+    private KafkaResults() {}
 
-    static <T> T of(KafkaFuture<T> answer) throws IOException, InterruptedException {
+    static <T> T await(KafkaFuture<T> future) throws IOException, InterruptedException {
         try {
-            return answer.get();
-        } catch (ExecutionException failed) {
-            throw told(failed.getCause());
+            return future.get();
+        } catch (ExecutionException e) {
+            throw toIOException(e.getCause());
         }
     }
 
-    static IOException told(Throwable failure) {
-        if (failure instanceof IOException told) {
-            return told;
+    static IOException toIOException(Throwable failure) {
+        if (failure instanceof IOException ioException) {
+            return ioException;
         }
         // A client's constructor wraps the real failure in a generic KafkaException.
         Throwable cause = failure instanceof KafkaException && failure.getCause() instanceof KafkaException inner ? inner : failure;
@@ -40,7 +40,7 @@ final class Answers {
         return new IOException(firstLine(cause), cause);
     }
 
-    static boolean isNoGroup(IOException failure) {
+    static boolean isGroupNotFound(IOException failure) {
         return failure.getCause() instanceof GroupIdNotFoundException;
     }
 
@@ -49,9 +49,9 @@ final class Answers {
     }
 
     /** @param kind the resource type, such as {@code topic} */
-    static IOException absent(String kind, String name, Collection<String> known) {
-        String nearest = NearestName.of(name, known);
-        return new IOException(kind + " " + name + " does not exist" + (nearest != null && NearestName.distance(name, nearest) <= MISTAKES
+    static IOException notFound(String kind, String name, Collection<String> existing) {
+        String nearest = NearestName.of(name, existing);
+        return new IOException(kind + " " + name + " does not exist" + (nearest != null && NearestName.distance(name, nearest) <= MAX_EDIT_DISTANCE
                 ? "; did you mean " + nearest + "?" : "; 'millrace " + kind + " list' shows the existing " + kind + "s"));
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-class PlainStartTest {
+class FastStartParserTest {
 
     private String home;
 
@@ -32,20 +32,20 @@ class PlainStartTest {
     @ParameterizedTest
     @ValueSource(strings = {"start", "start --data d --etc=e --listen a:1 --http=[::1]:2 --plugins /p --background",
         "start --set a=b=c --set=d=e --set a=f --listen=x=y", "start --set listen=a:1 --listen b:1", "start --data b --join a:1"})
-    void itReadsWhatPicocliReads(String line) {
+    void parsesLikePicocli(String line) {
         Start expected = new Start();
         new CommandLine(expected).parseArgs(options(line));
-        Start read = PlainStart.of(line.split(" "));
+        Start read = FastStartParser.parse(line.split(" "));
         assertThat(read.options()).isEqualTo(expected.options());
         assertThat(read.background).isEqualTo(expected.background);
     }
 
     @Test
-    void itKnowsEveryOption() {
+    void supportsEveryVisibleOption() {
         for (OptionSpec option : new CommandLine(new Start()).getCommandSpec().options()) {
             if (!option.hidden() && !option.usageHelp() && !option.versionHelp()) {
                 String line = "start " + option.longestName() + (option.arity().max() == 0 ? "" : " a=1");
-                assertThat(PlainStart.of(line.split(" "))).as(line).isNotNull();
+                assertThat(FastStartParser.parse(line.split(" "))).as(line).isNotNull();
             }
         }
     }
@@ -54,8 +54,8 @@ class PlainStartTest {
     @ValueSource(strings = {"status", "start --help", "start -V", "start --once", "start data", "start --data", "start --data=", "start --data --background",
         "start --data a --data b", "start --background --background", "start --background=false", "start @options", "start --data @folder", "start --set a",
         "start --set a=", "start --set =a", "start --set \"a=b\"=c", "start --lisen a:1", "start -- --data a"})
-    void whateverElseIsLeftToPicocli(String line) {
-        assertThat(PlainStart.of(line.split(" "))).isNull();
+    void leavesEverythingElseToPicocli(String line) {
+        assertThat(FastStartParser.parse(line.split(" "))).isNull();
     }
 
     private static String[] options(String line) {

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLSocketFactory;
  * @param user NAME:PASSWORD; null for none
  * @param caFile the CA certificate in PEM format; null for the JVM's default trust store
  */
-record KafkaLogin(String user, String authority) {
+record KafkaCredentials(String user, String caFile) {
 
     /** In order of preference. PLAIN sends the password itself, so it is used over TLS only. */
     private static final List<String> MECHANISMS = List.of("SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN");
@@ -22,8 +22,8 @@ record KafkaLogin(String user, String authority) {
     /** The security that a listener requires. */
     record Listener(Address address, boolean isEncrypted, List<String> mechanisms) {}
 
-    boolean isGiven() {
-        return user != null || authority != null;
+    boolean isSpecified() {
+        return user != null || caFile != null;
     }
 
     /**
@@ -34,7 +34,7 @@ record KafkaLogin(String user, String authority) {
     Listener probe(Address address, boolean expectsTls) throws IOException {
         for (boolean tls : List.of(expectsTls, !expectsTls)) {
             SSLSocketFactory sockets = !tls ? null
-                    : authority == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : RestLogin.trusting(Path.of(authority));
+                    : caFile == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : RestCredentials.socketFactory(Path.of(caFile));
             Optional<List<String>> offered = BrokerProbe.mechanisms(address, sockets, MECHANISMS.getFirst());
             if (offered.isPresent()) {
                 return new Listener(address, tls, offered.get());
@@ -46,16 +46,16 @@ record KafkaLogin(String user, String authority) {
     /** @throws IOException if the user and the CA certificate are not sufficient for that listener */
     Map<String, String> settings(Listener listener) throws IOException {
         Map<String, String> settings = new HashMap<>();
-        boolean logsIn = !listener.mechanisms().isEmpty();
-        settings.put("security.protocol", (logsIn ? "SASL_" : "") + (listener.isEncrypted() ? "SSL" : "PLAINTEXT"));
-        if (listener.isEncrypted() && authority != null) {
+        boolean usesSasl = !listener.mechanisms().isEmpty();
+        settings.put("security.protocol", (usesSasl ? "SASL_" : "") + (listener.isEncrypted() ? "SSL" : "PLAINTEXT"));
+        if (listener.isEncrypted() && caFile != null) {
             settings.put("ssl.truststore.type", "PEM");
-            settings.put("ssl.truststore.location", authority);
+            settings.put("ssl.truststore.location", caFile);
         }
-        if (!logsIn) {
+        if (!usesSasl) {
             return settings;
         }
-        if (!listener.isEncrypted() && authority != null) {
+        if (!listener.isEncrypted() && caFile != null) {
             throw new IOException(listener.address() + " is not encrypted, but --ca is given; to authenticate without TLS, pass a properties file with --client-config");
         }
         int colon = user == null ? -1 : user.indexOf(':');
@@ -67,18 +67,18 @@ record KafkaLogin(String user, String authority) {
                         + ", but --user requires SCRAM, or PLAIN over TLS; pass a properties file with --client-config"));
         String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
         settings.put("sasl.mechanism", mechanism);
-        settings.put("sasl.jaas.config", "org.apache.kafka.common.security." + module + " required username=" + quoted(user.substring(0, colon))
-                + " password=" + quoted(user.substring(colon + 1)) + ";");
+        settings.put("sasl.jaas.config", "org.apache.kafka.common.security." + module + " required username=" + quote(user.substring(0, colon))
+                + " password=" + quote(user.substring(colon + 1)) + ";");
         return settings;
     }
 
-    private static String quoted(String text) {
+    private static String quote(String text) {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r") + '"';
     }
 
     /** Omits the password. */
     @Override
     public String toString() {
-        return "KafkaCredentials[caFile=" + authority + "]";
+        return "KafkaCredentials[caFile=" + caFile + "]";
     }
 }

@@ -11,9 +11,9 @@ import picocli.CommandLine.Option;
 
 /** Runs the common commands in one process, so that the JVM can record their classes in its AOT cache. */
 @Command(name = "rehearse", hidden = true)
-final class Rehearsal implements Callable<Integer> {
+final class AotTrainingRun implements Callable<Integer> {
 
-    private static final List<String> LINES = List.of("topic create rehearsal --partitions 2 --set retention.ms=1000", "produce rehearsal -k key -H a=b value",
+    private static final List<String> COMMANDS = List.of("topic create rehearsal --partitions 2 --set retention.ms=1000", "produce rehearsal -k key -H a=b value",
             "produce rehearsal -K : key:value", "topic list", "topic list --json", "topic describe rehearsal", "consume rehearsal --json", "consume rehearsal --last 1",
             "consume rehearsal --from 1h --format %k:%v", "group reset rehearsal --to end --topic rehearsal", "group list", "group describe rehearsal",
             "connector list", "connector types", "job list", "plugin list", "status", "topic delete rehearsal");
@@ -24,12 +24,12 @@ final class Rehearsal implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintStream out = System.out;
-        try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream())) {
-            System.setOut(nowhere);
-            for (String line : LINES) {
-                List<String> words = new ArrayList<>(List.of(line.split(" ")));
-                words.addAll(List.of("--data", data));
-                if (Main.run(words.toArray(String[]::new)) == 1) {
+        try (PrintStream discard = new PrintStream(OutputStream.nullOutputStream())) {
+            System.setOut(discard);
+            for (String line : COMMANDS) {
+                List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
+                arguments.addAll(List.of("--data", data));
+                if (Main.run(arguments.toArray(String[]::new)) == 1) {
                     throw new IOException("failed: " + line);
                 }
             }

@@ -10,36 +10,36 @@ import java.util.Set;
  * Everything else, including errors and help, is left to picocli. This shortens restarts: picocli generates classes to
  * read annotations, which takes a tenth of the startup CPU time.
  */
-final class PlainStart {
+final class FastStartParser {
 
-    private PlainStart() {}
+    private FastStartParser() {}
 
     /** @return null if picocli must parse the arguments */
-    static Start of(String... words) {
-        if (words.length == 0 || !words[0].equals("start")) {
+    static Start parse(String... arguments) {
+        if (arguments.length == 0 || !arguments[0].equals("start")) {
             return null;
         }
         Start start = new Start();
         Set<String> seen = new HashSet<>();
-        for (int i = 1; i < words.length; i++) {
-            int equals = words[i].startsWith("--") ? words[i].indexOf('=') : -1;
-            String option = equals < 0 ? words[i] : words[i].substring(0, equals);
+        for (int i = 1; i < arguments.length; i++) {
+            int equals = arguments[i].startsWith("--") ? arguments[i].indexOf('=') : -1;
+            String option = equals < 0 ? arguments[i] : arguments[i].substring(0, equals);
             if (!option.equals("--set") && !seen.add(option)) {
                 return null;
             }
-            if (words[i].equals("--background")) {
+            if (arguments[i].equals("--background")) {
                 start.background = true;
                 continue;
             }
-            if (words[i].equals("--secure")) {
+            if (arguments[i].equals("--secure")) {
                 start.secure = true;
                 continue;
             }
             if (equals < 0) {
                 i++;
             }
-            String value = i == words.length ? "" : words[i].substring(equals + 1);
-            if (!isPlain(value) || !set(start, option, value)) {
+            String value = i == arguments.length ? "" : arguments[i].substring(equals + 1);
+            if (!isSimpleValue(value) || !set(start, option, value)) {
                 return null;
             }
         }
@@ -47,7 +47,7 @@ final class PlainStart {
     }
 
     /** Returns whether the value is not another option, an argument file or quoted text. */
-    private static boolean isPlain(String value) {
+    private static boolean isSimpleValue(String value) {
         return !value.isEmpty() && value.charAt(0) != '-' && value.charAt(0) != '@' && value.indexOf('"') < 0;
     }
 

@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /** The type of a key or value, in the binary format of Kafka's serializers. */
-public enum Form {
+public enum SerdeType {
 
     TEXT(0), SHORT(Short.BYTES), INT(Integer.BYTES), LONG(Long.BYTES), FLOAT(Float.BYTES), DOUBLE(Double.BYTES), HEX(0),
     /** JSON text that the topic's converter produces from the bytes, or turns into bytes. */
@@ -14,7 +14,7 @@ public enum Form {
 
     private final int length;
 
-    Form(int length) {
+    SerdeType(int length) {
         this.length = length;
     }
 
@@ -22,7 +22,7 @@ public enum Form {
      * @return a number or a string; null if the bytes are already text
      * @throws IllegalArgumentException if the length is wrong for this type
      */
-    Object read(byte[] bytes) {
+    Object deserialize(byte[] bytes) {
         if (length > 0 && bytes.length != length) {
             throw new IllegalArgumentException("cannot read " + bytes.length + " bytes as " + this + "; expected " + length + " bytes");
         }
@@ -43,24 +43,24 @@ public enum Form {
      *
      * @throws IllegalArgumentException if the text is not valid for this type
      */
-    public byte[] write(byte[] text) {
+    public byte[] serialize(byte[] text) {
         if (this == TEXT || this == CONVERTER) {
             return text;
         }
-        String given = new String(text, StandardCharsets.UTF_8).strip();
+        String value = new String(text, StandardCharsets.UTF_8).strip();
         try {
             ByteBuffer buffer = ByteBuffer.allocate(length);
             return switch (this) {
-                case SHORT -> buffer.putShort(Short.parseShort(given)).array();
-                case INT -> buffer.putInt(Integer.parseInt(given)).array();
-                case LONG -> buffer.putLong(Long.parseLong(given)).array();
-                case FLOAT -> buffer.putFloat(Float.parseFloat(given)).array();
-                case DOUBLE -> buffer.putDouble(Double.parseDouble(given)).array();
-                case HEX -> HexFormat.of().parseHex(given);
+                case SHORT -> buffer.putShort(Short.parseShort(value)).array();
+                case INT -> buffer.putInt(Integer.parseInt(value)).array();
+                case LONG -> buffer.putLong(Long.parseLong(value)).array();
+                case FLOAT -> buffer.putFloat(Float.parseFloat(value)).array();
+                case DOUBLE -> buffer.putDouble(Double.parseDouble(value)).array();
+                case HEX -> HexFormat.of().parseHex(value);
                 case TEXT, CONVERTER -> text;
             };
-        } catch (IllegalArgumentException other) {
-            throw new IllegalArgumentException("'" + given + "' is not a valid " + this + " value", other);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'" + value + "' is not a valid " + this + " value", e);
         }
     }
 

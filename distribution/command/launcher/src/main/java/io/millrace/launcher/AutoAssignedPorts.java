@@ -16,47 +16,47 @@ import java.util.TreeMap;
  * Ports that a node chose because other nodes on its host use the defaults. They are stored in the data directory, so
  * that the node keeps its addresses across restarts. Explicit settings take precedence.
  */
-final class OwnPorts {
+final class AutoAssignedPorts {
 
     private static final String FILE = "ports.properties";
-    private static final Map<String, Integer> USUAL = Map.of("listen", 9092, "http.listen", 8083);
-    private static final int LAST_PORT = 65_535;
+    private static final Map<String, Integer> DEFAULT_PORTS = Map.of("listen", 9092, "http.listen", 8083);
+    private static final int MAX_PORT = 65_535;
 
-    private OwnPorts() {
+    private AutoAssignedPorts() {
     }
 
     /**
      * @param chooseIfAbsent whether to choose ports if none are stored
      * @return addresses by setting name; empty if the node has none
      */
-    static Map<String, String> of(Path data, boolean chooses) throws StartFailure {
+    static Map<String, String> of(Path data, boolean chooseIfAbsent) throws StartFailure {
         Path file = data.resolve(FILE);
         try {
             if (Files.exists(file)) {
-                Properties known = new Properties();
+                Properties stored = new Properties();
                 try (Reader reader = Files.newBufferedReader(file)) {
-                    known.load(reader);
+                    stored.load(reader);
                 }
                 Map<String, String> addresses = new TreeMap<>();
-                known.forEach((key, address) -> addresses.put(key.toString(), address.toString()));
+                stored.forEach((key, address) -> addresses.put(key.toString(), address.toString()));
                 return addresses;
             }
-            return chooses ? choose(file) : Map.of();
-        } catch (IOException unusable) {
-            throw new StartFailure(file + " cannot be used: " + unusable.getMessage() + "; make it readable, or set listen and http.listen explicitly", unusable);
+            return chooseIfAbsent ? choose(file) : Map.of();
+        } catch (IOException e) {
+            throw new StartFailure(file + " cannot be used: " + e.getMessage() + "; make it readable, or set listen and http.listen explicitly", e);
         }
     }
 
     private static Map<String, String> choose(Path file) throws IOException {
         Map<String, String> addresses = new TreeMap<>();
         Properties chosen = new Properties();
-        for (Map.Entry<String, Integer> usual : USUAL.entrySet()) {
-            int port = usual.getValue();
-            while (!isFree(port) && port < LAST_PORT) {
+        for (Map.Entry<String, Integer> defaultPort : DEFAULT_PORTS.entrySet()) {
+            int port = defaultPort.getValue();
+            while (!isFree(port) && port < MAX_PORT) {
                 port++;
             }
-            addresses.put(usual.getKey(), "localhost:" + port);
-            chosen.setProperty(usual.getKey(), "localhost:" + port);
+            addresses.put(defaultPort.getKey(), "localhost:" + port);
+            chosen.setProperty(defaultPort.getKey(), "localhost:" + port);
         }
         Files.createDirectories(file.getParent());
         try (Writer writer = Files.newBufferedWriter(file)) {
@@ -69,7 +69,7 @@ final class OwnPorts {
         try (ServerSocket socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;
-        } catch (IOException taken) {
+        } catch (IOException e) {
             return false;
         }
     }

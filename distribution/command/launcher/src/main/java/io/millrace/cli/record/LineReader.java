@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
  * Reads lines as bytes, without decoding them. Strips CRLF line endings and a leading byte-order mark. A lone carriage
  * return ends a line only if the first 64 kB have no line feed, as in classic Mac OS files. Not thread-safe.
  */
-public final class Lines {
+public final class LineReader {
 
-    private static final byte[] MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
+    private static final byte[] UTF_8_BOM = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
     private final InputStream input;
     private final int limit;
@@ -23,15 +23,15 @@ public final class Lines {
     private boolean mustLookAhead;
     private boolean endsAtReturn;
     private boolean isAfterReturn;
-    private boolean hasEnded;
+    private boolean isEof;
 
     /** @param limit the maximum length of a line in bytes */
-    public Lines(InputStream input, int limit) {
+    public LineReader(InputStream input, int limit) {
         this(input, limit, true);
     }
 
     /** @param isText false if a lone carriage return never ends a line */
-    public Lines(InputStream input, int limit, boolean isText) {
+    public LineReader(InputStream input, int limit, boolean isText) {
         this.mustLookAhead = isText;
         this.input = input;
         this.limit = limit;
@@ -43,7 +43,7 @@ public final class Lines {
     }
 
     /** Returns whether {@link #next} would block for more input. */
-    public boolean isWaited() throws IOException {
+    public boolean wouldBlock() throws IOException {
         return lineEnd() == to && input.available() == 0;
     }
 
@@ -56,9 +56,9 @@ public final class Lines {
     }
 
     /** Appends to the buffer. Never reads again after EOF, because a terminal would block for more input. */
-    private void read() throws IOException {
-        int count = hasEnded ? -1 : input.read(buffer, to, buffer.length - to);
-        hasEnded = count < 0;
+    private void fill() throws IOException {
+        int count = isEof ? -1 : input.read(buffer, to, buffer.length - to);
+        isEof = count < 0;
         to += Math.max(0, count);
     }
 
@@ -71,19 +71,19 @@ public final class Lines {
     public byte[] next() throws IOException {
         if (mustLookAhead) {
             mustLookAhead = false;
-            while (lineEnd() == to && to < buffer.length && !hasEnded) {
-                read();
+            while (lineEnd() == to && to < buffer.length && !isEof) {
+                fill();
             }
-            endsAtReturn = lineEnd() == to && (hasEnded || IntStream.range(0, to - 1).anyMatch(at -> buffer[at] == '\r'));
+            endsAtReturn = lineEnd() == to && (isEof || IntStream.range(0, to - 1).anyMatch(at -> buffer[at] == '\r'));
         }
         ByteArrayOutputStream line = null;
         while (true) {
             if (from == to) {
                 from = 0;
                 to = 0;
-                read();
+                fill();
                 if (to == 0) {
-                    return line == null ? null : whole(line.toByteArray());
+                    return line == null ? null : finishLine(line.toByteArray());
                 }
             }
             if (isAfterReturn && buffer[from] == '\n') {
@@ -102,19 +102,19 @@ public final class Lines {
             if (ended && line == null) {
                 byte[] all = Arrays.copyOfRange(buffer, from, end);
                 from = end + 1;
-                return whole(all);
+                return finishLine(all);
             }
             line = line == null ? new ByteArrayOutputStream() : line;
             line.write(buffer, from, end - from);
             from = ended ? end + 1 : end;
             if (ended) {
-                return whole(line.toByteArray());
+                return finishLine(line.toByteArray());
             }
         }
     }
 
-    private byte[] whole(byte[] line) {
-        int begin = number++ == 0 && line.length >= MARK.length && Arrays.equals(line, 0, MARK.length, MARK, 0, MARK.length) ? MARK.length : 0;
+    private byte[] finishLine(byte[] line) {
+        int begin = number++ == 0 && line.length >= UTF_8_BOM.length && Arrays.equals(line, 0, UTF_8_BOM.length, UTF_8_BOM, 0, UTF_8_BOM.length) ? UTF_8_BOM.length : 0;
         int end = line.length > begin && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
         return begin == 0 && end == line.length ? line : Arrays.copyOfRange(line, begin, end);
     }

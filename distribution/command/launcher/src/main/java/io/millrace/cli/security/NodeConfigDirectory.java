@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The configuration directory for an additional node of a secured cluster. The operator copies it to that node. */
-public final class NodeFolder {
+public final class NodeConfigDirectory {
 
     /** Settings that must be the same on all nodes, because clients may connect to any of them. */
-    private static final List<String> ALIKE = List.of("listen.protocol", "super.users", "authorizer.class.name", "allow.everyone.if.no.acl.found", "http.encrypt",
+    private static final List<String> CLUSTER_WIDE = List.of("listen.protocol", "super.users", "authorizer.class.name", "allow.everyone.if.no.acl.found", "http.encrypt",
             "connections.max.reauth.ms", "sasl.", "cluster.ssl.names");
     private static final String SETTINGS = "millrace.properties";
 
-    private NodeFolder() {
+    private NodeConfigDirectory() {
     }
 
     /** Returns whether the host is a loopback name or address. */
@@ -48,27 +48,27 @@ public final class NodeFolder {
      * @param ca the cluster's CA
      * @param sourceSettings the settings of the node that has the CA
      */
-    public static void write(Path folder, String host, Certificates authority, Map<String, String> known) throws IOException {
-        Path settings = folder.resolve(SETTINGS);
-        boolean isThere = Files.exists(settings);
-        if (isThere && !TextFile.read(settings).properties().containsKey("ssl.certificate")) {
+    public static void write(Path directory, String host, Certificates ca, Map<String, String> sourceSettings) throws IOException {
+        Path settings = directory.resolve(SETTINGS);
+        boolean exists = Files.exists(settings);
+        if (exists && !TextFile.read(settings).properties().containsKey("ssl.certificate")) {
             throw new IOException(settings + " already exists and was not written by this command; specify another directory with --out");
         }
         List<String> names = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
         names.add(host);
-        authority.makeFor(folder.resolve("tls"), names);
-        if (isThere) {
+        ca.issueFor(directory.resolve("tls"), names);
+        if (exists) {
             return;
         }
-        Map<String, String> wanted = new LinkedHashMap<>(addresses(host));
-        known.forEach((key, value) -> {
-            if (ALIKE.stream().anyMatch(alike -> alike.endsWith(".") ? key.startsWith(alike) : key.equals(alike))) {
-                wanted.put(key, value);
+        Map<String, String> nodeSettings = new LinkedHashMap<>(addresses(host));
+        sourceSettings.forEach((key, value) -> {
+            if (CLUSTER_WIDE.stream().anyMatch(name -> name.endsWith(".") ? key.startsWith(name) : key.equals(name))) {
+                nodeSettings.put(key, value);
             }
         });
-        wanted.put("ssl.certificate", "tls/node.crt");
-        wanted.put("ssl.key", "tls/node.key");
+        nodeSettings.put("ssl.certificate", "tls/node.crt");
+        nodeSettings.put("ssl.key", "tls/node.key");
         PrivateFile.write(settings, "# A node of a cluster with TLS and SASL authentication; written by 'millrace secure --node'.\n"
-                + wanted.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue().replace("\\", "\\\\") + "\n").collect(Collectors.joining()));
+                + nodeSettings.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue().replace("\\", "\\\\") + "\n").collect(Collectors.joining()));
     }
 }

@@ -29,61 +29,61 @@ import javax.net.ssl.X509TrustManager;
  * @param caFile the CA certificate in PEM format; null for the JVM's default trust store
  * @param isLocalNode whether the node was found through a data directory that this user can read
  */
-record RestLogin(String authorization, Path authority, boolean isOwn) {
+record RestCredentials(String authorization, Path caFile, boolean isLocalNode) {
 
     private static final String SECRET_FILE = "rest.secret";
 
-    /** @param login NAME:PASSWORD; null for none */
-    static RestLogin of(String login, String authority) {
-        return new RestLogin(login == null ? "" : "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)),
-                authority == null ? null : Path.of(authority), false);
+    /** @param user NAME:PASSWORD; null for none */
+    static RestCredentials of(String user, String caFile) {
+        return new RestCredentials(user == null ? "" : "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)),
+                caFile == null ? null : Path.of(caFile), false);
     }
 
     /** Returns whether the node that runs on a data directory requires authentication. */
-    static boolean isNeededOn(Path data) {
+    static boolean isRequired(Path data) {
         return Files.exists(data.resolve("run").resolve(SECRET_FILE));
     }
 
     /** Uses the secret that a node writes into its data directory for local users who can read it. */
-    static RestLogin on(Path data) throws IOException {
+    static RestCredentials fromDataDirectory(Path data) throws IOException {
         Path file = data.resolve("run").resolve(SECRET_FILE);
         if (Files.exists(file) && !Files.isReadable(file)) {
             throw new IOException("the node in " + data + " requires authentication, and " + file + " is not readable by this user; use --url and --user");
         }
-        return new RestLogin(Files.exists(file) ? "Bearer " + Files.readString(file) : "", null, true);
+        return new RestCredentials(Files.exists(file) ? "Bearer " + Files.readString(file) : "", null, true);
     }
 
     void apply(HttpURLConnection connection) throws IOException {
         if (!authorization.isEmpty()) {
             connection.setRequestProperty("Authorization", authorization);
         }
-        if (connection instanceof HttpsURLConnection encrypted && (authority != null || isOwn && isHere(connection))) {
-            encrypted.setSSLSocketFactory(trusting(authority));
-            if (authority == null) {
+        if (connection instanceof HttpsURLConnection encrypted && (caFile != null || isLocalNode && isLocal(connection))) {
+            encrypted.setSSLSocketFactory(socketFactory(caFile));
+            if (caFile == null) {
                 encrypted.setHostnameVerifier((_, _) -> true);
             }
         }
     }
 
     /** @param caFile the CA certificate in PEM format; null to accept any certificate */
-    static SSLSocketFactory trusting(Path authority) throws IOException {
+    static SSLSocketFactory socketFactory(Path caFile) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, authority == null ? new TrustManager[] {new OwnProcess()} : trusted(authority), null);
+            context.init(null, caFile == null ? new TrustManager[] {new TrustLocalNode()} : trustManagers(caFile), null);
             return context.getSocketFactory();
         } catch (NoSuchFileException _) {
-            throw new IOException("file " + authority + " (--ca) does not exist");
-        } catch (GeneralSecurityException unusable) {
-            throw new IOException(authority + " cannot be used: " + unusable.getMessage() + "; pass the CA certificate in PEM format", unusable);
+            throw new IOException("file " + caFile + " (--ca) does not exist");
+        } catch (GeneralSecurityException e) {
+            throw new IOException(caFile + " cannot be used: " + e.getMessage() + "; pass the CA certificate in PEM format", e);
         }
     }
 
-    private static boolean isHere(HttpURLConnection connection) throws IOException {
+    private static boolean isLocal(HttpURLConnection connection) throws IOException {
         InetAddress address = InetAddress.getByName(URI.create(connection.getURL().toString()).getHost());
         return address.isLoopbackAddress() || address.isAnyLocalAddress();
     }
 
-    private static TrustManager[] trusted(Path file) throws IOException, GeneralSecurityException {
+    private static TrustManager[] trustManagers(Path file) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         try (InputStream in = Files.newInputStream(file)) {
@@ -101,7 +101,7 @@ record RestLogin(String authorization, Path authority, boolean isOwn) {
      * Accepts any certificate. The data directory identifies a live process and its local port, so no other process can
      * be listening there. The node's certificate may be for a host name that resolves differently on this host.
      */
-    private static final class OwnProcess implements X509TrustManager {
+    private static final class TrustLocalNode implements X509TrustManager {
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {

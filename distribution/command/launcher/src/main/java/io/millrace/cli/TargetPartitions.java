@@ -12,47 +12,47 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * partitions as needed. An existing topic never does, because that would remap its keys. Not thread-safe; all methods
  * block.
  */
-final class CopiedPartitions implements AutoCloseable {
+final class TargetPartitions implements AutoCloseable {
 
     private final Admin admin;
     private final String topic;
-    private final Writer writer;
+    private final RecordWriter writer;
     private final boolean isNew;
     private int count;
 
     /** Must be called before the first record is written. */
-    CopiedPartitions(Map<String, Object> settings, String topic, Writer writer) throws IOException, InterruptedException {
+    TargetPartitions(Map<String, Object> settings, String topic, RecordWriter writer) throws IOException, InterruptedException {
         this.admin = KafkaTarget.admin(settings);
         this.topic = topic;
         this.writer = writer;
         try {
-            count = Answers.of(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic).partitions().size();
-        } catch (IOException failed) {
-            if (!(failed.getCause() instanceof UnknownTopicOrPartitionException)) {
+            count = KafkaResults.await(admin.describeTopics(List.of(topic)).allTopicNames()).get(topic).partitions().size();
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
                 admin.close();
-                throw failed;
+                throw e;
             }
         }
         isNew = count == 0;
     }
 
     /** @throws IllegalArgumentException if the topic lacks the partition */
-    void require(String what, int partition) throws IOException, InterruptedException {
+    void require(String label, int partition) throws IOException, InterruptedException {
         if (count == 0) {
-            count = writer.partitions(what);
+            count = writer.partitionCount(label);
         }
         if (partition < count) {
             return;
         }
-        String missing = what + " is for partition " + partition + ", but " + topic + " has " + count + (count == 1 ? " partition" : " partitions");
+        String missing = label + " is for partition " + partition + ", but " + topic + " has " + count + (count == 1 ? " partition" : " partitions");
         String advice = "; match the source's partition count with 'millrace topic alter' and --partitions, or partition by key with --repartition";
         if (!isNew) {
             throw new IllegalArgumentException(missing + advice);
         }
         try {
-            Answers.of(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partition + 1))).all());
-        } catch (IOException failed) {
-            throw new IllegalArgumentException(missing + " and adding partitions failed (" + failed.getMessage() + ")" + advice, failed);
+            KafkaResults.await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partition + 1))).all());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(missing + " and adding partitions failed (" + e.getMessage() + ")" + advice, e);
         }
         count = partition + 1;
     }
