@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Says which listeners' certificates are over, or will be within a month, and whose new files were rejected. */
+/** Reports listener certificates that have expired or expire within 30 days, and rejected certificate files. */
 record CertificateHealth(Map<ClientListener, TlsServer> listeners, InstantSource clock) implements HealthCheck {
 
     private static final Duration SOON = Duration.ofDays(30);
@@ -18,7 +18,7 @@ record CertificateHealth(Map<ClientListener, TlsServer> listeners, InstantSource
     public List<Finding> findings() {
         Stream<Finding> rejected = listeners.entrySet().stream().flatMap(listener -> listener.getValue().rejection().stream()
                 .map(reason -> new Finding("certificate files", listener.getKey().name(), State.DEGRADED,
-                        reason + "; the former certificate stays in use until the next start")));
+                        reason + "; the previous certificate stays in use until the next start")));
         return Stream.concat(expiring().stream(), rejected).toList();
     }
 
@@ -28,7 +28,7 @@ record CertificateHealth(Map<ClientListener, TlsServer> listeners, InstantSource
             Instant expires = listener.getValue().expires();
             boolean isOver = expires.isBefore(now);
             return new Finding("certificate", listener.getKey().name(), isOver ? State.FAILED : State.DEGRADED, (isOver ? "expired at " : "expires at ") + expires
-                    + ", and clients refuse it then; put a new one in its place, with 'millrace secure --renew' if that made it");
+                    + ", and clients reject an expired certificate; replace it, with 'millrace secure --renew' if that command created it");
         }).toList();
     }
 }

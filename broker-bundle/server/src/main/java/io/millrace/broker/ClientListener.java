@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where clients are listened for, as the configuration has it: by {@code listen}, or by Kafka's {@code listeners}.
+ * A listener for Kafka clients, configured by {@code listen} or by Kafka's {@code listeners}.
  *
- * @param name     in capitals
- * @param protocol whether it encrypts, and whether clients log in
- * @param told     what clients are told to connect to; empty for {@code bind}
+ * @param name in upper case
+ * @param protocol determines whether the listener encrypts and whether clients authenticate
+ * @param told the advertised address; empty to advertise {@code bind}
  */
 record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Optional<HostPort> told) {
 
@@ -36,7 +36,12 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,100}");
     private static final String EVERYWHERE = "0.0.0.0";
 
-    /** @throws IllegalStateException naming what is wrong and the mend; also if others could come in without saying who they are, and nobody allowed that */
+    /**
+     * Parses and validates all client listeners.
+     *
+     * @throws IllegalStateException if a setting is invalid, or if other machines could connect without authentication
+     *     and {@code allow.anonymous} is not set
+     */
     static List<ClientListener> all(BrokerConfig config) {
         List<ClientListener> all = config.get(KEY).isBlank() ? List.of(one(config)) : several(config);
         all.forEach(listener -> listener.check(config));
@@ -47,17 +52,17 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
     private static ClientListener one(BrokerConfig config) {
         String protocol = config.get(PROTOCOL).strip().toUpperCase(Locale.ROOT);
         if (!SecurityProtocol.names().contains(protocol)) {
-            throw new IllegalStateException(PROTOCOL + "=" + config.get(PROTOCOL) + " is no protocol; there are " + SecurityProtocol.names());
+            throw new IllegalStateException(PROTOCOL + "=" + config.get(PROTOCOL) + " is not a security protocol; use one of " + SecurityProtocol.names());
         }
         return new ClientListener(protocol, SecurityProtocol.forName(protocol), HostPort.parse("listen", config.get("listen")), told(config, protocol));
     }
 
-    /** Kafka has a listener without being told of one, and so its users often set no more than {@code advertised.listeners}. */
+    /** Kafka has a default listener, so its users often set only {@code advertised.listeners}. */
     private static Optional<HostPort> told(BrokerConfig config, String name) {
         Optional<HostPort> own = config.advertised();
         Map<String, HostPort> kafkas = own.isPresent() ? Map.of() : addresses(config, ADVERTISED, ofQuorum(config));
         if (!config.get(ADVERTISED).isBlank() && !kafkas.keySet().equals(Set.of(name))) {
-            LOG.warn("of {}={} only an entry for {} counts, and none beside advertised.listen; name further listeners in {}", ADVERTISED, config.get(ADVERTISED), name, KEY);
+            LOG.warn("{}={}: only the entry for {} is used, and none if advertised.listen is set; declare further listeners in {}", ADVERTISED, config.get(ADVERTISED), name, KEY);
         }
         return own.or(() -> Optional.ofNullable(kafkas.get(name)));
     }
@@ -71,10 +76,10 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
             throw new IllegalStateException("listen=" + config.get("listen") + " (--listen) and " + KEY + "=" + config.get(KEY) + " are both set; remove one of them");
         }
         if (config.set().contains(PROTOCOL)) {
-            throw new IllegalStateException(PROTOCOL + " belongs to listen, and " + KEY + " is set; say it there, such as " + config.get(PROTOCOL) + "://localhost:9092");
+            throw new IllegalStateException(PROTOCOL + " applies only to listen, but " + KEY + " is set; put the protocol there, such as " + config.get(PROTOCOL) + "://localhost:9092");
         }
         if (!config.get("advertised.listen").isBlank()) {
-            throw new IllegalStateException("advertised.listen belongs to listen, and " + KEY + " is set; write " + ADVERTISED + "=NAME://" + config.get("advertised.listen"));
+            throw new IllegalStateException("advertised.listen applies only to listen, but " + KEY + " is set; use " + ADVERTISED + "=NAME://" + config.get("advertised.listen"));
         }
         Set<String> ofQuorum = ofQuorum(config);
         Map<String, HostPort> bound = addresses(config, KEY, ofQuorum);
@@ -84,13 +89,13 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
             throw new IllegalStateException(ADVERTISED + " names " + name + ", which is not in " + KEY + "=" + config.get(KEY) + "; add it there");
         });
         if (bound.isEmpty()) {
-            throw new IllegalStateException(KEY + "=" + config.get(KEY) + " has none for clients; add one such as " + USUAL + "://localhost:9092");
+            throw new IllegalStateException(KEY + "=" + config.get(KEY) + " has no client listener; add one such as " + USUAL + "://localhost:9092");
         }
         List<ClientListener> all = new ArrayList<>();
         bound.forEach((name, address) -> {
             SecurityProtocol protocol = protocols.get(name);
             if (protocol == null) {
-                throw new IllegalStateException(KEY + ": it is not known whether " + name + " encrypts; add " + name + ":SASL_SSL, or another protocol of "
+                throw new IllegalStateException(KEY + ": listener " + name + " has no security protocol; add " + name + ":SASL_SSL, or another protocol of "
                         + SecurityProtocol.names() + ", to " + PROTOCOLS);
             }
             all.add(new ClientListener(name, protocol, address, Optional.ofNullable(told.get(name))));
@@ -107,7 +112,7 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
                 continue;
             }
             if (scheme < 0 || !NAME.matcher(text.substring(0, scheme)).matches()) {
-                throw new IllegalStateException(key + ": '" + text + "' is no listener; write NAME://HOST:PORT, such as SASL_SSL://localhost:9092");
+                throw new IllegalStateException(key + ": '" + text + "' is not a listener; use NAME://HOST:PORT, such as SASL_SSL://localhost:9092");
             }
             String name = text.substring(0, scheme).toUpperCase(Locale.ROOT);
             if (ofQuorum.contains(name)) {
@@ -117,7 +122,7 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
             HostPort parsed = key.equals(ADVERTISED) ? HostPort.parseAdvertised(key, address)
                     : HostPort.parse(key, address.startsWith(":") ? EVERYWHERE + address : address);
             if (addresses.put(name, parsed) != null) {
-                throw new IllegalStateException(key + " has " + name + " twice; give each listener a name of its own, and its protocol in " + PROTOCOLS);
+                throw new IllegalStateException(key + " contains " + name + " twice; give each listener a unique name, and set its protocol in " + PROTOCOLS);
             }
         }
         return addresses;
@@ -146,10 +151,10 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
         for (InetSocketAddress address : bind.toBind()) {
             String given = config.get(KEY).isBlank() ? "listen=" + config.get("listen") : KEY + ": " + name + "://" + bind;
             if (address.isUnresolved()) {
-                throw new IllegalStateException(given + ": there is no host " + address.getHostString() + "; use an address of this machine");
+                throw new IllegalStateException(given + ": unknown host " + address.getHostString() + "; use an address of this machine");
             }
             if (!address.getAddress().isLoopbackAddress() && !isAuthenticated(config) && !config.isAnonymousAllowed()) {
-                throw new IllegalStateException(given + " lets other machines in without encryption and authentication; have clients log in"
+                throw new IllegalStateException(given + " accepts connections from other machines without encryption and authentication; require authentication"
                         + " ('millrace secure' sets that up), use a loopback address such as 127.0.0.1:9092, or set allow.anonymous=true (or insecure.allow=true)"
                         + " if the network is trusted");
             }
@@ -164,22 +169,22 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
         return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
     }
 
-    /** Whether clients have to say who they are: by a login, or by a certificate. */
+    /** Whether clients must authenticate, with SASL or with a certificate. */
     boolean isAuthenticated(BrokerConfig config) {
         return hasLogins() || protocol == SecurityProtocol.SSL && "required".equals(clientAuth(config));
     }
 
-    /** As in Kafka (KIP-684), a SASL listener asks for client certificates only if its own key says so. */
+    /** As in Kafka (KIP-684), a SASL listener requests client certificates only if its own setting says so. */
     String clientAuth(BrokerConfig config) {
         return hasLogins() ? config.values().getOrDefault(key(CLIENT_AUTH), "none") : setting(config, CLIENT_AUTH);
     }
 
-    /** The key that sets something for this listener alone. */
+    /** Returns the name of the per-listener override of a setting. */
     String key(String key) {
         return "listener.name." + name.toLowerCase(Locale.ROOT) + "." + key;
     }
 
-    /** What is set for the listener, or else for all. */
+    /** Returns the per-listener value of a setting, or else the node-wide value. */
     String setting(BrokerConfig config, String key) {
         return config.values().getOrDefault(key(key), config.get(key));
     }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at what is set for one listener, {@code listener.name.NAME.KEY}, so that nobody relies on a key that has no effect. */
+/** Validates per-listener settings, {@code listener.name.NAME.KEY}, so that none is silently ignored. */
 final class KeysOfListeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeysOfListeners.class);
@@ -20,7 +20,7 @@ final class KeysOfListeners {
     private KeysOfListeners() {
     }
 
-    /** @throws IllegalStateException naming the key and the mend */
+    /** @throws IllegalStateException if a setting has no effect; the message names it and the fix */
     static void check(BrokerConfig config, List<ClientListener> listeners) {
         Set<String> ofQuorum = Set.of(config.get("controller.listener.names").toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
         if (listeners.stream().noneMatch(listener -> listener.name().equals(ClientListener.USUAL))) {
@@ -35,7 +35,7 @@ final class KeysOfListeners {
             Optional<String> own = listeners.stream().map(listener -> listener.name().toLowerCase(Locale.ROOT) + ".").filter(rest::startsWith)
                     .map(name -> rest.substring(name.length())).findFirst();
             if (own.isEmpty()) {
-                throw new IllegalStateException(key + ": there is no listener of that name; there are " + listeners.stream()
+                throw new IllegalStateException(key + ": no listener has that name; the listeners are " + listeners.stream()
                         .map(listener -> listener.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(", ")));
             }
             if (!OTHERS.contains(own.get()) && !(own.get().startsWith("ssl.") && BrokerKeys.exists(own.get()))) {
@@ -46,7 +46,7 @@ final class KeysOfListeners {
 
     private static String reason(String key) {
         try {
-            return "only keys that begin with ssl., and " + String.join(" and ", OTHERS) + ", can be one listener's; set " + BrokerKeys.get(key).name() + " for all";
+            return "only ssl.* settings, " + String.join(" and ", OTHERS) + " can be set per listener; set " + BrokerKeys.get(key).name() + " for all listeners";
         } catch (InvalidConfigurationException unknown) {
             return unknown.getMessage();
         }

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What is told of the listeners by Kafka's configuration keys, with the ports that came out. */
+/** The effective values of Kafka's listener settings, with the ports that were actually bound. */
 final class ListenerFacts {
 
     private ListenerFacts() {
     }
 
-    /** @param bound in the same order */
+    /** @param bound the bound listeners, in the order of {@code clients} */
     static Map<String, String> of(List<ClientListener> clients, List<Listener> bound, Security security) {
         List<String> listeners = new ArrayList<>();
         List<String> advertised = new ArrayList<>();

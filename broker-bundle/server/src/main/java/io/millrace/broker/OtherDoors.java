@@ -29,7 +29,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Opens the node's other doors by the users and rules of Kafka clients. */
+/**
+ * Authenticates and authorizes callers of the node's other interfaces, such as REST, with the broker's users and ACLs.
+ */
 record OtherDoors(Security security, ClusterMetadata metadata) implements Access {
 
     private static final Pattern TOPICS = Pattern.compile("[A-Za-z0-9._-]{0,249}\\*?");
@@ -44,7 +46,7 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
         if (security.users().isPassword(user, password.toCharArray())) {
             return Optional.of(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user).toString());
         }
-        Audit.tell(user, host, false, "log in at REST", security.users().exists(user) ? "the password is wrong" : "there is no such user");
+        Audit.tell(user, host, false, "log in at REST", security.users().exists(user) ? "wrong password" : "unknown user");
         return Optional.empty();
     }
 
@@ -52,7 +54,7 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
     public Optional<String> logInByToken(String token, String host) {
         Optional<String> principal = security.tokens().flatMap(tokens -> tokens.principal(token)).map(KafkaPrincipal::toString);
         if (principal.isEmpty()) {
-            Audit.tell("a client", host, false, "log in at REST", "its token is not valid");
+            Audit.tell("a client", host, false, "log in at REST", "invalid token");
         }
         return principal;
     }
@@ -72,7 +74,7 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
         }
     }
 
-    /** "Not forbidden" is not "logged in": without a login it takes an ACL that names the anonymous user. */
+    /** An unauthenticated caller needs an ACL that names the anonymous user. A permissive default is not enough. */
     private boolean allowsAnonymous(String host, Wish wish, String request) {
         Authorizer acls = security.authorizer().orElse(null);
         Caller anonymous = new Caller(KafkaPrincipal.ANONYMOUS, host, acls);
@@ -121,7 +123,7 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
     @Override
     public void allow(String user, List<Wish> wishes) {
         if (security.authorizer().isEmpty()) {
-            throw new IllegalArgumentException("there are no access rules here, as clients need not log in; leave them out, or see 'millrace secure'");
+            throw new IllegalArgumentException("ACLs are disabled because clients do not authenticate; omit the permissions, or see 'millrace secure'");
         }
         checkName(user);
         if (user.equals("*") || user.equals(KafkaPrincipal.ANONYMOUS.getName())) {
@@ -132,10 +134,10 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
             boolean isPrefix = wish.resource().length() > 1 && wish.resource().endsWith("*");
             String name = isPrefix ? wish.resource().substring(0, wish.resource().length() - 1) : wish.resource();
             if (name.isBlank()) {
-                throw new IllegalArgumentException("a topic has a name; * stands for all");
+                throw new IllegalArgumentException("the topic name is empty; use * for all topics");
             }
             if (wish.type().equals(ResourceType.TOPIC.name()) && !TOPICS.matcher(wish.resource()).matches()) {
-                throw new IllegalArgumentException("no topic can be named '" + wish.resource() + "': a name has up to 249"
+                throw new IllegalArgumentException("invalid topic name '" + wish.resource() + "': a name has up to 249"
                         + " letters, digits, '.', '_' and '-', and a final * makes it a prefix; list several topics one by one");
             }
             return new ValueSet(Authorizer.KIND, RuleText.of(new AclBinding(new ResourcePattern(ResourceType.valueOf(wish.type()), name, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL),
@@ -158,7 +160,7 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
         metadata.decide(now -> {
             existed.set(Users.all(now).containsKey(name));
             List<MetadataRecord> records = new ArrayList<>(UserChanges.removal(name, now));
-            // The ACLs of User:* are everybody's, even if somebody has that name.
+            // The ACLs of User:* apply to all users, even if one user has that name.
             if (existed.get() && !name.equals("*")) {
                 records.addAll(Revocation.of(name, now, security.authorizer()));
             }

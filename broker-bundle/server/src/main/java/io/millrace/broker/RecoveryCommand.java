@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * {@code millrace cluster recover}, on the data directory of a stopped node. The launcher loads this class by name.
+ * Runs {@code millrace cluster recover} on the data directory of a stopped node. The launcher loads this class by name.
  *
- * @param data   the broker's data directory
- * @param rejoin whether the node is to follow the cluster instead of becoming it
- * @param force  false for a dry run, which changes nothing
- * @param out    gets the lines of the report
+ * @param data the broker's data directory
+ * @param rejoin true to rejoin a recovered cluster, false to recover the cluster from this node
+ * @param force false for a dry run, which changes nothing
+ * @param out receives the lines of the report
  */
 public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer<String> out) implements Callable<Integer> {
 
@@ -64,7 +64,7 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
         OfflineCopy copy = recovery.copy();
         out.accept("Its metadata ends at term " + copy.lastTerm() + ", index " + copy.lastIndex()
                 + (copy.isIncomplete() ? ", and is damaged: it may lack changes that this node once had." : "."));
-        out.accept("Recover only one survivor: that with the highest term, and of those that with the highest index.");
+        out.accept("Recover only one survivor: the one with the highest term and, among those, the highest index.");
         recovery.exclusion().ifPresent(why -> out.accept("Warning: " + why));
         out.accept("To be fenced: " + (recovery.others().isEmpty() ? "no other node" : names(recovery.others())));
         out.accept("");
@@ -91,10 +91,10 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
 
     private void rejoin(DataFolder folder) throws IOException {
         if (!Rejoin.isPossible(folder.quorum())) {
-            throw new IOException("this node never was one of several; to join a cluster, start it with an empty data directory and --join");
+            throw new IOException("this node was never part of a multi-node cluster; to join one, start it with an empty data directory and --join");
         }
         out.accept("""
-                It gives up its copy of the cluster's metadata, keeps its partitions, and joins again under its own id.
+                The node discards its copy of the cluster's metadata, keeps its partitions, and joins again under its own id.
 
                 What may be lost:
                   - Records that it has and the current leaders of their partitions lack: it truncates its logs to theirs.

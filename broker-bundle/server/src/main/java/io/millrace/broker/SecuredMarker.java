@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a data directory remember that it was secured. The settings that secure a node are in the configuration
- * directory, and a start with a fresh one must not serve the data to everybody.
+ * Records in the data directory that it was secured. The settings that secure a node are in the configuration
+ * directory, and a start with a fresh configuration must not serve the data without authentication.
  */
 final class SecuredMarker {
 
@@ -17,7 +17,7 @@ final class SecuredMarker {
 
     private static final Logger LOG = LoggerFactory.getLogger(SecuredMarker.class);
     private static final String FILE = "secured";
-    /** What a secured node of an earlier release leaves behind, and what {@code millrace secure} leaves for the next start. */
+    /** Files that also show a secured node: one is left by an earlier release, one by {@code millrace secure}. */
     private static final String REST_SECRET = "run/rest.secret";
     private static final String FIRST_USERS = "first-users.properties";
 
@@ -25,8 +25,8 @@ final class SecuredMarker {
     }
 
     /**
-     * @param isSecured whether the node is about to start with logins or ACLs
-     * @throws IllegalStateException if it is not, the directory was secured, and the configuration does not allow that
+     * @param isSecured whether the node is about to start with authentication or ACLs
+     * @throws IllegalStateException if it is not, the directory was secured, and {@link #OVERRIDE} is not set
      */
     static void reconcile(BrokerConfig config, boolean isSecured) {
         Path data = config.data().toAbsolutePath();
@@ -40,15 +40,15 @@ final class SecuredMarker {
         }
         if (!config.getBoolean(OVERRIDE)) {
             throw new IllegalStateException("data directory " + data.getParent() + " was secured, but these settings"
-                    + " let everybody in without a login; start with the settings it had (--etc DIR), secure it again"
-                    + " (--secure), or open it on purpose with --set " + OVERRIDE + "=true");
+                    + " allow access without authentication; start with its previous settings (--etc DIR), secure it again"
+                    + " (--secure), or run it unsecured on purpose with --set " + OVERRIDE + "=true");
         }
         try {
             Files.deleteIfExists(marker);
         } catch (IOException failed) {
             throw new IllegalStateException("cannot delete " + marker + " (" + failed + "); make its directory writable", failed);
         }
-        LOG.warn("data directory {} was secured and is now open to everybody ({}=true)", data.getParent(), OVERRIDE);
+        LOG.warn("data directory {} was secured and now runs without authentication ({}=true)", data.getParent(), OVERRIDE);
     }
 
     private static void create(Path marker) {
@@ -59,7 +59,7 @@ final class SecuredMarker {
             }
         } catch (IOException failed) {
             // A node on a full disk still starts and serves what it has.
-            LOG.warn("cannot create {}, which keeps the node from starting without logins: {}", marker, failed.toString());
+            LOG.warn("cannot create {}, which prevents a later start without authentication: {}", marker, failed.toString());
         }
     }
 }

@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encryption, logins and access rules, put together as the configuration says. There are rules as soon as clients of some listener have to say who they
- * are; then nobody may do anything that no rule allows. A node without any of it loads nothing for it.
+ * Sets up TLS, authentication and authorization from the configuration. ACLs are enforced as soon as any listener
+ * authenticates its clients; then everything that no ACL allows is denied. An unsecured node loads none of this.
  */
 final class Security {
 
@@ -60,17 +60,17 @@ final class Security {
     private final Optional<Authorizer> authorizer;
     private final Recognition nodes;
     private final Users users;
-    /** Null where nobody has to log in. */
+    /** Null if the node is unsecured. */
     private final PlatformLogins platform;
-    /** Null where nobody logs in with one. */
+    /** Null unless OAUTHBEARER is enabled. */
     private final Tokens tokens;
     private final TokenLogins delegated;
-    /** Null until it is asked for. Guarded by the monitor. */
+    /** Created lazily. Guarded by {@code this}. */
     private SSLContext encryption;
 
     /**
-     * @param image asked once there are clients
-     * @throws IllegalStateException for what cannot be, naming the key and the mend
+     * @param image not called until clients connect
+     * @throws IllegalStateException if a setting is invalid; the message names it and the fix
      */
     Security(BrokerConfig config, List<ClientListener> listeners, Supplier<ClusterImage> image) {
         this.config = config;
@@ -92,9 +92,9 @@ final class Security {
     private static boolean hasRules(BrokerConfig config, List<ClientListener> listeners) {
         String named = config.get(AUTHORIZER);
         if (!named.isBlank() && !AUTHORIZERS.contains(named)) {
-            throw new IllegalStateException(AUTHORIZER + "=" + named + " cannot be loaded; the one that there is means what Kafka's StandardAuthorizer does: remove the line");
+            throw new IllegalStateException(AUTHORIZER + "=" + named + " is not supported; remove the setting to use the built-in authorizer, which behaves like Kafka's StandardAuthorizer");
         }
-        // Named and empty is Kafka's way to have none.
+        // As in Kafka, an explicitly empty value disables the authorizer.
         return !named.isBlank() || !config.set().contains(AUTHORIZER) && listeners.stream().anyMatch(listener -> listener.isAuthenticated(config));
     }
 
@@ -102,8 +102,8 @@ final class Security {
         Set<String> all = new HashSet<>();
         for (String user : config.get(SUPER_USERS).split(";")) {
             if (!user.isBlank() && user.indexOf(':') < 1) {
-                throw new IllegalStateException(SUPER_USERS + "=" + config.get(SUPER_USERS) + ": '" + user.strip() + "' is no principal; write User:" + user.strip()
-                        + ", and semicolons between several");
+                throw new IllegalStateException(SUPER_USERS + "=" + config.get(SUPER_USERS) + ": '" + user.strip() + "' is not a principal; use User:" + user.strip()
+                        + ", and separate several with semicolons");
             }
             if (!user.isBlank()) {
                 all.add(user.strip());
@@ -116,7 +116,7 @@ final class Security {
         Map<String, String> settings = new HashMap<>(tlsSettings(key -> listener.setting(config, key)));
         settings.put(ClientListener.CLIENT_AUTH, listener.clientAuth(config));
         if (!listener.clientAuth(config).equals(listener.setting(config, ClientListener.CLIENT_AUTH))) {
-            LOG.warn("{}={} does not apply to listener {}, whose clients log in by SASL; to ask them for a certificate too, set {}",
+            LOG.warn("{}={} does not apply to listener {}, whose clients authenticate with SASL; to also request a client certificate, set {}",
                     ClientListener.CLIENT_AUTH, config.get(ClientListener.CLIENT_AUTH), listener, listener.key(ClientListener.CLIENT_AUTH));
         }
         try {
@@ -134,7 +134,10 @@ final class Security {
         return Stream.of("ssl.certificate", "ssl.keystore.location", "ssl.keystore.key").anyMatch(key -> !config.get(key).isBlank());
     }
 
-    /** The authority of this node's certificate stands behind it in the same file, and signs those of the others, too. */
+    /**
+     * The CA certificate follows this node's certificate in the same file. That CA also signs the other nodes'
+     * certificates.
+     */
     private Map<String, String> settingsOfNodes() {
         Map<String, String> settings = new HashMap<>(tlsSettings(config::get));
         String authority = config.get("cluster.ssl.ca").isBlank() ? config.get("ssl.certificate") : config.get("cluster.ssl.ca");
@@ -149,48 +152,48 @@ final class Security {
         List<String> enabled = List.of(listener.setting(config, MECHANISMS).strip().split("\\s*,\\s*"));
         for (String mechanism : enabled) {
             if (!ScramMechanism.isScram(mechanism) && !mechanism.equals(PlainSaslServer.PLAIN_MECHANISM) && !mechanism.equals(Tokens.MECHANISM)) {
-                throw new IllegalStateException(MECHANISMS + "=" + listener.setting(config, MECHANISMS) + ": there is no " + mechanism
-                        + "; there are SCRAM-SHA-512, SCRAM-SHA-256, PLAIN and OAUTHBEARER");
+                throw new IllegalStateException(MECHANISMS + "=" + listener.setting(config, MECHANISMS) + ": unsupported mechanism " + mechanism
+                        + "; use SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER");
             }
         }
-        // Passwords and tokens would be there for everybody to read.
+        // Without TLS, the other mechanisms would send passwords and tokens in clear text.
         List<String> safe = enabled.stream().filter(mechanism -> listener.isEncrypted() || ScramMechanism.isScram(mechanism)).toList();
         if (safe.isEmpty()) {
-            throw new IllegalStateException("listener " + listener + " does not encrypt, so clients cannot log in by " + enabled + "; have it encrypt with "
+            throw new IllegalStateException("listener " + listener + " does not use TLS, so clients cannot authenticate with " + enabled + "; enable TLS with "
                     + listener.name() + ":SASL_SSL in listener.security.protocol.map, or add SCRAM-SHA-512 to " + MECHANISMS);
         }
         return safe;
     }
 
-    /** Whether clients of some listener have to say who they are, or there are rules for those that do not. */
+    /** Whether any listener authenticates its clients, or ACLs are enforced. */
     boolean isClosed() {
         return platform != null;
     }
 
-    /** By which nodes know each other: not at all where nobody has to say who he is, or there is no certificate. */
+    /** Returns how nodes authenticate each other. They do not if the node is unsecured or has no certificate. */
     Recognition nodes() {
         return nodes;
     }
 
-    /** Whether the other side of a connection by {@link #encryption} is a node of this cluster. */
+    /** Whether the peer of a TLS session created with {@link #encryption} is a node of this cluster. */
     boolean isNode(SSLSession session) {
         return nodes instanceof NodeCertificates certificates && certificates.isNode(session);
     }
 
-    /** @throws IllegalStateException if others could not call this node by the name, with the mend */
+    /** @throws IllegalStateException if this node's certificate is not valid for the host name */
     void checkName(String host) {
         if (nodes instanceof NodeCertificates certificates && !certificates.isFor(host)) {
-            throw new IllegalStateException("other nodes are told to call this one " + host + ", and its certificate is for " + certificates.hosts()
-                    + "; have one made for that name with 'millrace secure --node " + host + " --out DIR', or set advertised.listen to a name that it has");
+            throw new IllegalStateException("this node is advertised to other nodes as " + host + ", but its certificate is for " + certificates.hosts()
+                    + "; create one for that name with 'millrace secure --node " + host + " --out DIR', or set advertised.listen to a name in the certificate");
         }
     }
 
-    /** Empty if everybody may do everything. */
+    /** Empty if ACLs are not enforced. */
     Optional<Authorizer> authorizer() {
         return authorizer;
     }
 
-    /** Null if nobody has to log in. */
+    /** Null if the node is unsecured. */
     Users users() {
         return users;
     }
@@ -199,16 +202,20 @@ final class Security {
         return tls.isEmpty() ? List::of : new CertificateHealth(tls, InstantSource.system());
     }
 
-    /** For servers that are no listener of Kafka clients. @throws IllegalStateException without a certificate */
+    /**
+     * Returns the TLS context for servers other than the Kafka listeners.
+     *
+     * @throws IllegalStateException if no certificate is configured
+     */
     synchronized SSLContext encryption() {
         if (encryption == null) {
-            // Nodes ask each other by REST, too, and show their certificates there.
+            // Nodes also call each other over REST, and present their certificates there.
             encryption = new FollowingContext(nodes instanceof NodeCertificates certificates ? certificates.keys() : new TlsServer(new TlsFiles(tlsSettings(config::get)), ""));
         }
         return encryption;
     }
 
-    /** @param door where nodes have to ask that want to join */
+    /** @param door supplies the cluster address to which joining nodes are redirected */
     Entrance entrance(ClientListener listener, Supplier<String> door) {
         long lifetime = Long.parseLong(listener.setting(config, "connections.max.reauth.ms"));
         return new Entrance(tls.get(listener), !listener.hasLogins() ? null
@@ -216,17 +223,21 @@ final class Security {
                 nodes.isClosed() ? door : null);
     }
 
-    /** For clients in the node's own process. */
+    /** Returns the security of the listener for in-process clients. */
     Entrance entranceOfProcess() {
         return platform == null ? Entrance.OPEN : new Entrance(null, platform, callers(), null);
     }
 
-    /** Empty where nobody logs in with them. */
+    /** Empty unless OAUTHBEARER is enabled. */
     Optional<Tokens> tokens() {
         return Optional.ofNullable(tokens);
     }
 
-    /** Where others read who did what; empty if nobody wants that. @param address of the listener for clients in this process */
+    /**
+     * Returns the writer of the audit topic; empty if none is configured.
+     *
+     * @param address the address of the listener for in-process clients
+     */
     Optional<AuditTopic> auditTopic(ClusterMetadata metadata, String address) {
         String topic = config.get(AUDIT_TOPIC).strip();
         if (topic.isEmpty()) {
@@ -235,7 +246,7 @@ final class Security {
         try {
             Topic.validate(topic);
         } catch (InvalidTopicException wrong) {
-            throw new IllegalStateException(AUDIT_TOPIC + "=" + topic + " is no topic's name: " + wrong.getMessage(), wrong);
+            throw new IllegalStateException(AUDIT_TOPIC + "=" + topic + " is not a valid topic name: " + wrong.getMessage(), wrong);
         }
         Map<String, String> client = new HashMap<>(clientSettings("Platform:audit"));
         client.put("bootstrap.servers", address);
@@ -246,7 +257,7 @@ final class Security {
         }));
     }
 
-    /** By which clients in this process log in. Null if nobody has to. */
+    /** Returns the authentication of in-process clients; null if the node is unsecured. */
     PlatformLogins platform() {
         return platform;
     }
@@ -257,7 +268,7 @@ final class Security {
                 ? new Caller(remote.plain(), remote.host(), rules) : new Caller(principal, address.getHostAddress(), rules);
     }
 
-    /** What a client in this process needs beside the address. */
+    /** Returns the settings that an in-process client needs besides the address. */
     Map<String, String> clientSettings(String principal) {
         return platform == null ? Map.of() : platform.settings(principal);
     }

@@ -18,17 +18,17 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Access rules, found by the resource that they are about. Means what Kafka's StandardAuthorizer does. Immutable. */
+/** ACLs indexed by resource, with the semantics of Kafka's StandardAuthorizer. Immutable. */
 public final class AccessRules {
 
-    /** What the rules say of one wish. */
+    /** The result of matching the ACLs against one operation. */
     public enum Verdict {
         ALLOWED,
-        /** A rule denies it, whatever others allow. */
+        /** A DENY ACL matches. It overrides any ALLOW ACL. */
         DENIED,
-        /** There are rules for the resource, but none is for this wish. */
+        /** The resource has ACLs, but none matches. */
         UNMENTIONED,
-        /** There is no rule for the resource. */
+        /** The resource has no ACLs. */
         NO_RULES
     }
 
@@ -39,7 +39,7 @@ public final class AccessRules {
             AclOperation.ALTER);
     private static final Set<AclOperation> LET_DESCRIBE_CONFIGS = EnumSet.of(AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS);
 
-    /** The rules about resources of one type, by the names or beginnings of names that they give. */
+    /** The ACLs of one resource type, by literal name and by prefix. */
     private record OfType(Map<String, List<AccessControlEntry>> literal, Map<String, List<AccessControlEntry>> prefixed, TreeSet<Integer> prefixLengths) {
 
         OfType() {
@@ -83,7 +83,7 @@ public final class AccessRules {
     }
 
     /**
-     * @param who  as rules have it, such as {@code User:ann}
+     * @param who the principal, such as {@code User:ann}
      * @param host the client's address
      */
     public Verdict decide(String who, String host, AclOperation wish, ResourceType type, String name) {
@@ -108,14 +108,17 @@ public final class AccessRules {
         return (rule.principal().equals(who) || rule.principal().equals(ANYBODY)) && HostPatterns.matches(rule.host(), host);
     }
 
-    /** Whether an ACL that names the principal itself, not {@code User:*}, allows it. Ignores ACLs that deny. */
+    /** Whether an ACL that names the principal itself, not {@code User:*}, allows the operation. Ignores DENY ACLs. */
     boolean allowsByPrincipal(String who, String host, AclOperation wish, ResourceType type, String name) {
         OfType rules = byType.get(type);
         return rules != null && rules.about(name).stream().flatMap(List::stream)
                 .anyMatch(rule -> rule.principal().equals(who) && allows(rule, who, host, wish));
     }
 
-    /** Whether an ACL that names the resource itself, not a prefix or {@code *}, allows it. Ignores ACLs that deny. */
+    /**
+     * Whether an ACL that names the resource itself, not a prefix or {@code *}, allows the operation. Ignores DENY
+     * ACLs.
+     */
     boolean allowsByResource(String who, String host, AclOperation wish, ResourceType type, String name) {
         OfType rules = byType.get(type);
         return rules != null
@@ -131,7 +134,7 @@ public final class AccessRules {
         return limitedByHost.contains(who) || limitedByHost.contains(ANYBODY);
     }
 
-    /** Whoever may read may also look; who may not read may still look. */
+    /** An ALLOW ACL implies DESCRIBE or DESCRIBE_CONFIGS as in Kafka. A DENY ACL implies nothing. */
     private static boolean covers(AccessControlEntry rule, AclOperation wish) {
         if (rule.operation() == AclOperation.ALL || rule.operation() == wish) {
             return true;
@@ -140,7 +143,10 @@ public final class AccessRules {
                 || wish == AclOperation.DESCRIBE_CONFIGS && LET_DESCRIBE_CONFIGS.contains(rule.operation()));
     }
 
-    /** Whether there may be a resource of the type for which the wish is allowed: one that a rule allows and no rule denies as a whole. */
+    /**
+     * Whether the operation may be allowed on some resource of the type: an ALLOW ACL exists that no DENY ACL fully
+     * covers.
+     */
     public boolean allowsAny(String who, String host, AclOperation wish, ResourceType type) {
         Set<ResourcePattern> allowed = new HashSet<>();
         Set<ResourcePattern> denied = new HashSet<>();

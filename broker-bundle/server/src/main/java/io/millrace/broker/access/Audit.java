@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of who did what, was allowed or refused: a line each, for the logger {@code millrace.audit}. What goes on all the time, such as reading and writing
- * of records, is told only if it is refused, and that once in a while. Thread-safe.
+ * The audit log: one line per allowed or denied action, written to the logger {@code millrace.audit}. Routine
+ * operations, such as reading and writing records, are logged only when denied. Repeated denials are rate-limited.
+ * Thread-safe.
  */
 public final class Audit {
 
@@ -31,7 +32,7 @@ public final class Audit {
     private static final int LONGEST = 300;
     private static final Set<Consumer<Event>> FOLLOWERS = new CopyOnWriteArraySet<>();
     private static final LongAdder LOST = new LongAdder();
-    /** When refusals were told last; clients try again and again. Guarded by itself. */
+    /** When each denial was last logged, because clients retry constantly. Guarded by itself. */
     private static final Map<String, Long> REFUSED = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -41,7 +42,7 @@ public final class Audit {
         }
     };
 
-    /** One line, with the parts as they are told. */
+    /** One audit log entry. */
     public record Event(Instant time, boolean allowed, String who, String host, String what, String how) {
     }
 
@@ -56,9 +57,9 @@ public final class Audit {
     }
 
     /**
-     * @param who  a principal, or what a client said that it is
-     * @param what was wanted
-     * @param how  the request, or why it was refused
+     * @param who the principal, or the identity that the client claimed
+     * @param what the attempted action
+     * @param how the request, or the reason for the denial
      */
     public static void tell(String who, String host, boolean allowed, String what, String how) {
         if (allowed || isNews(who + "\n" + host + "\n" + what)) {
@@ -70,7 +71,7 @@ public final class Audit {
         }
     }
 
-    /** @param follower told of each line from now on, by the thread that serves the request: never blocks */
+    /** @param follower receives each later entry on the thread that serves the request, so it must not block */
     public static void follow(Consumer<Event> follower) {
         FOLLOWERS.add(follower);
     }
@@ -79,12 +80,12 @@ public final class Audit {
         FOLLOWERS.remove(follower);
     }
 
-    /** A follower could not keep a line. */
+    /** Counts an entry that a listener had to drop. */
     public static void lost() {
         LOST.increment();
     }
 
-    /** How many lines followers could not keep. */
+    /** Returns the number of entries that listeners have dropped. */
     public static long countLost() {
         return LOST.sum();
     }
@@ -101,12 +102,12 @@ public final class Audit {
         }
     }
 
-    /** What users name stays within its line of a log. */
+    /** Truncates user-supplied text and replaces its control characters, so that it stays on one log line. */
     public static String line(String text) {
         return CONTROL.matcher(text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "...").replaceAll("?");
     }
 
-    /** Kafka's constant as people write it. */
+    /** Formats one of Kafka's enum constants as lower-case words. */
     static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }

@@ -7,16 +7,16 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Says who may do what, by the rules in the cluster's metadata and by what the node's configuration says of them. Thread-safe; never blocks. */
+/** Authorizes operations by the ACLs in the cluster metadata and the node's settings. Thread-safe; never blocks. */
 public final class Authorizer {
 
-    /** Under which the metadata has rules: each is a name, without a value. */
+    /** The kind of metadata value that holds ACLs. Each ACL is encoded in the name and has an empty value. */
     public static final String KIND = "access-rule";
-    /** Principals of connectors and jobs: may work with records, unless a rule denies it. */
+    /** Principal types of connectors and jobs. They may work with records unless an ACL denies it. */
     private static final Set<String> WORKERS = Set.of("Connector", "Job");
     private static final Set<AclOperation> OF_WORKERS_IN_CLUSTER = EnumSet.of(AclOperation.CREATE, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS,
             AclOperation.IDEMPOTENT_WRITE);
-    /** What the platform does for itself, such as keeping the state of connectors. */
+    /** Principal type of the platform's own clients, such as those that store connector state. */
     private static final String PLATFORM = "Platform";
 
     private record Known(ClusterImage image, Set<String> texts, AccessRules rules) {
@@ -28,7 +28,7 @@ public final class Authorizer {
     private volatile Known known = new Known(null, Set.of(), AccessRules.NONE);
 
     /**
-     * @param superUsers         principals that may do everything, such as {@code User:admin}
+     * @param superUsers principals that may do everything, such as {@code User:admin}
      * @param allowsWithoutRules {@code allow.everyone.if.no.acl.found}
      */
     public Authorizer(Supplier<ClusterImage> image, Set<String> superUsers, boolean allowsWithoutRules) {
@@ -37,7 +37,7 @@ public final class Authorizer {
         this.allowsWithoutRules = allowsWithoutRules;
     }
 
-    /** Those in force. */
+    /** Returns the current ACLs. */
     public AccessRules rules() {
         ClusterImage now = image.get();
         Known last = known;
@@ -61,7 +61,10 @@ public final class Authorizer {
                 || allowsByRules(caller, PlatformTopicRights.onCluster(wish, name), ResourceType.CLUSTER, Caller.CLUSTER);
     }
 
-    /** Whether an ACL grants it to this very principal. Defaults, {@code User:*} and super users do not count. */
+    /**
+     * Whether an ACL grants the operation to exactly this principal. Defaults, {@code User:*} and super users do not
+     * count.
+     */
     public boolean grantsByName(String principal, String host, AclOperation wish, ResourceType type, String name) {
         AccessRules rules = rules();
         return rules.allowsByPrincipal(principal, host, wish, type, name)

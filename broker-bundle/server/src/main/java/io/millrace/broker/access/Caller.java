@@ -10,12 +10,12 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Who asks for something, from where, and what they may have. Thread-safe. */
+/** The principal and address of a client, with its authorization checks. Thread-safe. */
 public final class Caller {
 
-    /** Kafka's name of the cluster as something that there are rules about. */
+    /** Kafka's name for the cluster resource in ACLs. */
     public static final String CLUSTER = "kafka-cluster";
-    /** Whoever it is, where there are no rules. */
+    /** The caller when ACLs are not enforced. */
     public static final Caller ANYBODY = new Caller(KafkaPrincipal.ANONYMOUS, "", null);
 
     private final KafkaPrincipal principal;
@@ -24,8 +24,8 @@ public final class Caller {
     private final Authorizer authorizer;
 
     /**
-     * @param host       the client's address
-     * @param authorizer null if everybody may do everything
+     * @param host the client's address
+     * @param authorizer null if ACLs are not enforced
      */
     public Caller(KafkaPrincipal principal, String host, Authorizer authorizer) {
         this.principal = principal;
@@ -38,7 +38,7 @@ public final class Caller {
         return principal;
     }
 
-    /** As access rules have it, such as {@code User:ann}. */
+    /** Returns the principal as ACLs name it, such as {@code User:ann}. */
     public String name() {
         return name;
     }
@@ -47,26 +47,26 @@ public final class Caller {
         return host;
     }
 
-    /** Whether there are rules for it. */
+    /** Whether ACLs are enforced for this caller. */
     public boolean isLimited() {
         return authorizer != null;
     }
 
-    /** Asks without wanting to do it; nobody is told. */
+    /** Whether the operation is allowed. Writes nothing to the audit log. */
     public boolean may(AclOperation wish, ResourceType type, String resource) {
         return authorizer == null || authorizer.allows(this, wish, type, resource);
     }
 
-    /** Whether there may be a resource of the type for which that is allowed. */
+    /** Whether the operation may be allowed on some resource of the type. */
     public boolean mayAny(AclOperation wish, ResourceType type) {
         return authorizer == null || authorizer.allowsAny(this, wish, type);
     }
 
     /**
-     * Goes into the log of what was allowed and refused.
+     * Authorizes the operation and records the result in the audit log.
      *
-     * @param request what it is wanted for
-     * @throws ApiException of the class that Kafka has for resources of the type, if it is not allowed
+     * @param request the name of the request that needs it
+     * @throws ApiException Kafka's authorization exception for the resource type, if the operation is denied
      */
     public void check(AclOperation wish, ResourceType type, String resource, String request) {
         if (authorizer == null) {
@@ -80,9 +80,9 @@ public final class Caller {
     }
 
     /**
-     * Something was changed by that right, where it needs more words than the right has.
+     * Records a change in the audit log, in more detail than its authorization check does.
      *
-     * @param what such as the access rule that was added
+     * @param what the change, such as the ACL that was added
      */
     public void did(String what, String request) {
         if (authorizer != null) {

@@ -6,12 +6,12 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.server.authorizer.internals.CidrUtils;
 
-/** The host of an ACL: {@code *}, an IP address, or a CIDR block (KIP-1276). Never looks a name up. */
+/** The host of an ACL: {@code *}, an IP address, or a CIDR block (KIP-1276). Never resolves a host name. */
 public final class HostPatterns {
 
     static final String ANY = "*";
 
-    /** Keeps names from Kafka's parser of IPv6 blocks, which would resolve them. */
+    /** Keeps host names away from Kafka's parser of IPv6 blocks, which would resolve them. */
     private static final Pattern NUMERIC = Pattern.compile("[0-9a-fA-F:.]+/[0-9]+");
 
     private HostPatterns() {
@@ -25,7 +25,7 @@ public final class HostPatterns {
         if (isBlock(pattern)) {
             try {
                 if (!NUMERIC.matcher(pattern).matches()) {
-                    throw new IllegalArgumentException("write ADDRESS/BITS, such as 10.0.0.0/8");
+                    throw new IllegalArgumentException("use ADDRESS/BITS, such as 10.0.0.0/8");
                 }
                 CidrUtils.validate(pattern);
             } catch (IllegalArgumentException malformed) {

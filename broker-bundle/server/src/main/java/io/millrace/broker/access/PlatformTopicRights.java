@@ -7,9 +7,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * The topics that hold the state of connectors take the same right on the cluster as the REST routes to that state.
- * Otherwise whoever may read all topics would see every connector's password, and whoever may write to all topics
- * could create connectors.
+ * The topics that hold connector state require the same cluster permission as the REST routes to that state. Otherwise
+ * a user who may read all topics would see every connector's password, and a user who may write to all topics could
+ * create connectors.
  */
 final class PlatformTopicRights {
 
@@ -28,7 +28,7 @@ final class PlatformTopicRights {
         return type == ResourceType.TOPIC && TO_READ.containsKey(name);
     }
 
-    /** @param topic one that is {@linkplain #protects protected} */
+    /** @param topic a {@linkplain #protects protected} topic */
     static AclOperation onCluster(AclOperation operation, String topic) {
         return READING.contains(operation) ? TO_READ.get(topic) : AclOperation.ALTER_CONFIGS;
     }

@@ -10,10 +10,10 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
 
-/** Takes away what ACLs allow a user who is removed. Nobody gains a right by it, so ACLs that deny stay. */
+/** Revokes the ALLOW ACLs of a removed user. DENY ACLs stay, so that the removal grants no permission. */
 public final class Revocation {
 
-    /** A principal type that no login has. */
+    /** A principal type that no client can authenticate as. */
     private static final String REMOVED = "Removed:";
 
     private Revocation() {
@@ -21,7 +21,7 @@ public final class Revocation {
 
     /** @param authorizer empty if ACLs are not enforced at the moment */
     public static List<MetadataRecord> of(String user, ClusterImage image, Optional<Authorizer> authorizer) {
-        // With allow.everyone.if.no.acl.found, a resource that loses its last ACL would be open to everybody.
+        // With allow.everyone.if.no.acl.found, a resource that loses its last ACL would be open to all users.
         boolean keepsClosed = authorizer.filter(Authorizer::allowsWithoutRules).isPresent();
         List<MetadataRecord> records = new ArrayList<>();
         for (String text : image.values().of(Authorizer.KIND).keySet()) {

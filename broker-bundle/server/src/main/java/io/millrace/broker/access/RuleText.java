@@ -8,7 +8,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** A rule as the text that the cluster's metadata keeps it by: two rules are the same if their texts are. */
+/** Encodes an ACL as the string that identifies it in the cluster metadata. Equal ACLs have equal strings. */
 public final class RuleText {
 
     private static final String BETWEEN = " ";
@@ -20,7 +20,7 @@ public final class RuleText {
     public static String of(AclBinding rule) {
         ResourcePattern resource = rule.pattern();
         AccessControlEntry entry = rule.entry();
-        // Only the last two can have spaces in them, so the first of these says how long it is.
+        // Only the principal and the resource name can contain spaces, so the principal's length precedes them.
         return String.join(BETWEEN, resource.resourceType().name(), resource.patternType().name(), entry.permissionType().name(), entry.operation().name(),
                 entry.host(), Integer.toString(entry.principal().length()), entry.principal() + resource.name());
     }

@@ -1,2 +1,2 @@
-/** Who may do what: access rules with Kafka's meaning, and the log of what was allowed and refused. */
+/** Authorization: ACLs with Kafka's semantics, and the audit log. */
 package io.millrace.broker.access;

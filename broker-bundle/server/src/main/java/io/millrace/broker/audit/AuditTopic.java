@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes each line of the audit log to a topic, too, as JSON. Whoever is told of never waits for it: lines wait in a queue for a producer with a thread of its
- * own, and what finds no place there, or cannot be written, is counted.
+ * Copies each audit log entry to a topic, as JSON. Requests never wait for it: entries are queued for a producer on its
+ * own thread. Entries that do not fit into the queue, or cannot be written, are dropped and counted.
  */
 public final class AuditTopic implements AutoCloseable, Consumer<Event> {
 
@@ -38,10 +38,10 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
     private volatile boolean closed;
 
     /**
-     * Begins at once.
+     * Starts the writer thread.
      *
-     * @param client   what a client in this process is made with
-     * @param creation makes the topic if it is not there
+     * @param client the settings of an in-process client
+     * @param creation creates the topic if it does not exist
      */
     public AuditTopic(String topic, Map<String, String> client, Runnable creation) {
         this.topic = topic;
@@ -56,7 +56,7 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
     @Override
     public void accept(Event event) {
         if (!waiting.offer(event)) {
-            lose("more is allowed and refused than it takes");
+            lose("the queue is full");
         }
     }
 
@@ -85,7 +85,7 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
             Thread.currentThread().interrupt();
         } finally {
             if (producer != null) {
-                // A thread that is interrupted does not wait.
+                // Clear the interrupt, or close() would not wait.
                 Thread.interrupted();
                 producer.close(CLOSING);
             }
@@ -95,7 +95,7 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
     private void lose(String why) {
         Audit.lost();
         if (!closed && isTroubled.compareAndSet(false, true)) {
-            LOG.error("audit.log.topic={}: lines are lost there, as {}; logs/audit.log has them, and the meter millrace_audit_lost_total counts them", topic, why);
+            LOG.error("audit.log.topic={}: entries are being dropped: {}; logs/audit.log still has them, and the metric millrace_audit_lost_total counts them", topic, why);
         }
     }
 

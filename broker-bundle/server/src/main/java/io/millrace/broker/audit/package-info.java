@@ -1,2 +1,2 @@
-/** The log of who did what, as records of a topic. */
+/** Writes the audit log to a topic. */
 package io.millrace.broker.audit;

@@ -10,17 +10,17 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * One token, without the secret that belongs to it. All times are milliseconds of the epoch.
+ * A delegation token, without its HMAC. All times are in milliseconds since the epoch.
  *
- * @param owner     as whom those who have it work
- * @param requester who asked for it
- * @param renewers  who may put off its end, beside the owner
- * @param endsAt    after which nobody can put it off
+ * @param owner the principal that the token's holders act as
+ * @param requester the principal that created it
+ * @param renewers the principals that may renew it, besides the owner
+ * @param endsAt the end of its maximum lifetime, beyond which it cannot be renewed
  */
 public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal requester, List<KafkaPrincipal> renewers, long issuedAt, long endsAt, long expiresAt) {
 
     static final String KIND = "delegation-token";
-    /** Of Kafka's message, by which the metadata has tokens. */
+    /** The version of Kafka's message that encodes tokens in the metadata. */
     private static final short VERSION = 3;
 
     public DelegationToken {
@@ -35,7 +35,7 @@ public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal re
         return owner.equals(who) || renewers.contains(who);
     }
 
-    /** Whether somebody may know of it without having a right to. */
+    /** Whether the principal may describe the token without an ACL. */
     public boolean isAbout(KafkaPrincipal who) {
         return isManagedBy(who) || requester.equals(who);
     }
@@ -44,7 +44,7 @@ public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal re
         return new DelegationToken(id, owner, requester, renewers, issuedAt, endsAt, Math.min(endsAt, end));
     }
 
-    /** As clients are told of it; what belongs to it as its secret is still to be added. */
+    /** Returns the token as it is described to clients, without the HMAC. */
     public DescribedDelegationToken described() {
         return new DescribedDelegationToken().setTokenId(id).setPrincipalType(owner.getPrincipalType()).setPrincipalName(owner.getName())
                 .setTokenRequesterPrincipalType(requester.getPrincipalType()).setTokenRequesterPrincipalName(requester.getName())

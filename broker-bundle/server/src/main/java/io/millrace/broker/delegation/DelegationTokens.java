@@ -21,12 +21,12 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Decides about delegation tokens as Kafka does. The cluster's metadata has them without their secrets: these are made of the token's id by the configured key,
- * so each node of a cluster has to have the same one. Immutable.
+ * Creates, renews and expires delegation tokens as Kafka does. The cluster metadata stores tokens without their HMACs.
+ * An HMAC is derived from the token ID and the configured secret key, so all nodes need the same key. Immutable.
  */
 public final class DelegationTokens {
 
-    /** Everybody who can log in may make some, and every node has all of them in memory. */
+    /** Any authenticated user can create tokens, and every node keeps all of them in memory. */
     static final int MOST_OF_ONE = 1_000;
     private static final String ALGORITHM = "HmacSHA512";
 
@@ -35,8 +35,8 @@ public final class DelegationTokens {
     private final long untilRenewal;
 
     /**
-     * @param key          {@code delegation.token.secret.key}; empty for no tokens
-     * @param longestLife  {@code delegation.token.max.lifetime.ms}
+     * @param key {@code delegation.token.secret.key}; empty disables tokens
+     * @param longestLife {@code delegation.token.max.lifetime.ms}
      * @param untilRenewal {@code delegation.token.expiry.time.ms}
      */
     public DelegationTokens(String key, long longestLife, long untilRenewal) {
@@ -45,20 +45,20 @@ public final class DelegationTokens {
         this.untilRenewal = untilRenewal;
     }
 
-    /** @param settings by configuration key */
+    /** @param settings the node's settings by name */
     public static DelegationTokens by(Map<String, String> settings) {
         return new DelegationTokens(settings.getOrDefault("delegation.token.secret.key", "").strip(), Long.parseLong(settings.get("delegation.token.max.lifetime.ms")),
                 Long.parseLong(settings.get("delegation.token.expiry.time.ms")));
     }
 
-    /** @throws DelegationTokenDisabledException if there are none here */
+    /** @throws DelegationTokenDisabledException if no secret key is configured */
     public void checkEnabled() {
         if (key == null) {
-            throw new DelegationTokenDisabledException("there are no delegation tokens here; set delegation.token.secret.key to a long random text, and restart");
+            throw new DelegationTokenDisabledException("delegation tokens are disabled; set delegation.token.secret.key to a long random string and restart");
         }
     }
 
-    /** What those who have the token know: its password, in Base64. */
+    /** Returns the token's HMAC. Its Base64 encoding is the token's password. */
     public byte[] secret(String id) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
@@ -69,7 +69,7 @@ public final class DelegationTokens {
         }
     }
 
-    /** Those that are good. */
+    /** Returns the tokens that have not expired. */
     public List<DelegationToken> all(ClusterImage image, long now) {
         return key == null ? List.of() : stored(image).filter(token -> !token.isOver(now)).toList();
     }
@@ -78,36 +78,36 @@ public final class DelegationTokens {
         return image.values().of(DelegationToken.KIND).values().stream().map(DelegationToken::read);
     }
 
-    /** One that somebody may log in with. */
+    /** Returns the token if it exists and has not expired. */
     public Optional<DelegationToken> valid(ClusterImage image, String id, long now) {
         return key == null ? Optional.empty()
                 : Optional.ofNullable(image.values().of(DelegationToken.KIND).get(id)).map(DelegationToken::read).filter(token -> !token.isOver(now));
     }
 
     /**
-     * A new one.
+     * Creates a token.
      *
-     * @param lifetime as asked for, in milliseconds; for the longest if it is not above 0
+     * @param lifetime the requested lifetime in milliseconds; 0 or less for the maximum
      */
     public DelegationToken create(ClusterImage image, String id, KafkaPrincipal owner, KafkaPrincipal requester, List<KafkaPrincipal> renewers, long lifetime, long now) {
         checkEnabled();
-        // Who logs in with it is a user of that name, whatever the owner was before.
+        // A client with the token authenticates as the User of that name, whatever the owner's principal type was.
         if (!Stream.concat(Stream.of(owner), renewers.stream()).allMatch(one -> one.getPrincipalType().equals(KafkaPrincipal.USER_TYPE))) {
-            throw new InvalidPrincipalTypeException("owners and renewers of delegation tokens are users, such as User:ann");
+            throw new InvalidPrincipalTypeException("owners and renewers of delegation tokens must be of type User, such as User:ann");
         }
         if (all(image, now).stream().filter(token -> token.requester().equals(requester)).count() >= MOST_OF_ONE) {
-            throw new PolicyViolationException(requester + " has " + MOST_OF_ONE + " delegation tokens; expire some, or wait until they end");
+            throw new PolicyViolationException(requester + " already has " + MOST_OF_ONE + " delegation tokens, the maximum; expire some, or wait until they expire");
         }
         long end = after(now, lifetime > 0 ? Math.min(lifetime, longestLife) : longestLife);
         return new DelegationToken(id, owner, requester, renewers, now, end, Math.min(end, after(now, untilRenewal)));
     }
 
-    /** @param period how long it is to be good from now on, in milliseconds; for the configured time if it is not above 0 */
+    /** @param period the validity from now, in milliseconds; 0 or less for the configured expiry time */
     public DelegationToken renew(ClusterImage image, byte[] secret, KafkaPrincipal who, long period, long now) {
         return managed(image, secret, who, now).until(after(now, period > 0 ? Math.min(period, untilRenewal) : untilRenewal));
     }
 
-    /** @param period as above, 0 included */
+    /** @param period the validity from now, in milliseconds; may be 0 */
     public DelegationToken expire(ClusterImage image, byte[] secret, KafkaPrincipal who, long period, long now) {
         return managed(image, secret, who, now).until(after(now, period));
     }
@@ -116,11 +116,11 @@ public final class DelegationTokens {
         return millis > Long.MAX_VALUE - now ? Long.MAX_VALUE : now + millis;
     }
 
-    /** The one with that secret, which somebody may change. */
+    /** Returns the token with that HMAC, if the principal may renew or expire it. */
     public DelegationToken managed(ClusterImage image, byte[] secret, KafkaPrincipal who, long now) {
         checkEnabled();
         DelegationToken token = stored(image).filter(one -> MessageDigest.isEqual(secret(one.id()), secret)).findFirst()
-                .orElseThrow(() -> new DelegationTokenNotFoundException("there is no delegation token with that secret"));
+                .orElseThrow(() -> new DelegationTokenNotFoundException("no delegation token has that HMAC"));
         if (token.isOver(now)) {
             throw new DelegationTokenExpiredException("delegation token " + token.id() + " has expired");
         }
@@ -130,14 +130,14 @@ public final class DelegationTokens {
         return token;
     }
 
-    /** What puts a token in force as it is now; those that are over go with it. */
+    /** Returns the records that store the token and remove expired ones. */
     public static List<ValueSet> change(ClusterImage image, DelegationToken token, long now) {
         List<ValueSet> records = new ArrayList<>(over(image, token, now));
         records.add(token.record());
         return records;
     }
 
-    /** What takes it away. */
+    /** Returns the records that remove the token and expired ones. */
     public static List<ValueSet> removal(ClusterImage image, DelegationToken token, long now) {
         List<ValueSet> records = new ArrayList<>(over(image, token, now));
         records.add(token.removal());
@@ -148,7 +148,7 @@ public final class DelegationTokens {
         return stored(image).filter(one -> one.isOver(now) && !one.id().equals(but.id())).map(DelegationToken::removal).toList();
     }
 
-    /** What takes all tokens of a user away, who is one no more. */
+    /** Returns the records that remove all tokens of a deleted user. */
     public static List<ValueSet> removalOf(ClusterImage image, String user) {
         return stored(image).filter(token -> token.owner().equals(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user))).map(DelegationToken::removal).toList();
     }

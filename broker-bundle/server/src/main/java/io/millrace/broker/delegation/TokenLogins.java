@@ -10,10 +10,13 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
 
-/** Clients log in with a token's id for a name and its secret for a password, by SCRAM with {@code tokenauth=true}. Thread-safe. */
+/**
+ * Authenticates clients by SCRAM with {@code tokenauth=true}: the token ID is the user name, the HMAC the password.
+ * Thread-safe.
+ */
 public record TokenLogins(DelegationTokens tokens, Supplier<ClusterImage> image, InstantSource clock) {
 
-    /** @return whether there is such a token; if not, nothing is answered, which refuses the client */
+    /** @return whether the token is valid; if not, the callback stays empty and authentication fails */
     public boolean answer(ScramMechanism mechanism, String id, DelegationTokenCredentialCallback callback) {
         Optional<DelegationToken> token = tokens.valid(image.get(), id, clock.millis());
         token.ifPresent(valid -> {

@@ -1,2 +1,2 @@
-/** Delegation tokens, by which programs work as a user for a while without knowing his password (KIP-48). */
+/** Delegation tokens (KIP-48), which let a program act as a user for a limited time without the password. */
 package io.millrace.broker.delegation;

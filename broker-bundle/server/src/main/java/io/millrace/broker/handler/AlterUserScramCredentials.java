@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.AlterUserScramCredentialsResponse;
 
-/** Gives users passwords and takes them away (KIP-554). The password itself never comes here. */
+/** Creates, changes and deletes SCRAM credentials (KIP-554). The request never contains the password itself. */
 final class AlterUserScramCredentials implements Handler {
 
     private final ClusterMetadata metadata;

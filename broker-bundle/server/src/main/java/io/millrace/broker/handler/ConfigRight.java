@@ -5,13 +5,13 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Who may see and change configuration: topics and groups have rules of their own, the rest is the cluster's. */
+/** Authorizes access to configurations. Topics and groups have their own ACLs; the rest needs cluster permissions. */
 final class ConfigRight {
 
     private ConfigRight() {
     }
 
-    /** @throws org.apache.kafka.common.errors.ApiException unless the client may do that */
+    /** @throws org.apache.kafka.common.errors.ApiException if the operation is denied */
     static void check(Call call, AclOperation wish, byte type, String name) {
         switch (ConfigResource.Type.forId(type)) {
             case TOPIC -> call.check(wish, ResourceType.TOPIC, name);

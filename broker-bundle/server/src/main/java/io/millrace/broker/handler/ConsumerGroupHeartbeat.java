@@ -9,8 +9,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatResponse;
 
 /**
- * Rejects the consumer group protocol of KIP-848, as a Kafka broker does on which it is disabled. The request is
- * advertised because librdkafka silently retries forever if it is not, and takes this error as fatal.
+ * Rejects the consumer group protocol (KIP-848), like a Kafka broker on which it is disabled. The API is advertised
+ * because librdkafka otherwise retries silently forever, whereas it treats this error as fatal.
  */
 final class ConsumerGroupHeartbeat implements Handler {
 

@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.CreateDelegationTokenResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Makes a token for the user who asks, or for another one with the right to. */
+/** Creates a delegation token for the requester or, with the CREATE_TOKENS permission, for another user. */
 final class CreateDelegationToken implements Handler {
 
     private final ClusterMetadata metadata;

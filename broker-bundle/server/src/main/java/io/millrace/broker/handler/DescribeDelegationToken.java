@@ -17,7 +17,7 @@ import org.apache.kafka.common.requests.DescribeDelegationTokenResponse;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Shows everybody the tokens that they have to do with, and others by right; with their secrets, as Kafka does. */
+/** Describes the requester's own tokens and those that ACLs let it see. Includes the HMACs, as Kafka does. */
 final class DescribeDelegationToken implements Handler {
 
     private final ClusterMetadata metadata;

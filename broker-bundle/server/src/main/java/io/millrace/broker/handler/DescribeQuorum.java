@@ -25,12 +25,14 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
 import org.apache.kafka.common.utils.Utils;
 
-/** Tells who agrees on the metadata, and how far each is. Only their leader knows: others ask it. */
+/**
+ * Describes the metadata quorum and each replica's progress. Other nodes forward the request to the quorum's leader.
+ */
 public final class DescribeQuorum implements Handler {
 
-    /** As Kafka's examples call the one of its quorum. */
+    /** The name of the controller listener in Kafka's examples. */
     private static final String LISTENER = "CONTROLLER";
-    /** And with the ids of their folders; an earlier version cannot be written with either. */
+    /** The first version with nodes and directory IDs. Earlier versions cannot be serialized with either. */
     private static final short FIRST_WITH_NODES = 2;
 
     private final int self;
@@ -62,7 +64,7 @@ public final class DescribeQuorum implements Handler {
             try {
                 return brokers.ask(known.leader(), call.as(DescribeQuorumRequest.class));
             } catch (IOException unanswered) {
-                throw Errors.NOT_LEADER_OR_FOLLOWER.exception("node " + known.leader() + " leads the quorum and does not answer: " + unanswered.getMessage());
+                throw Errors.NOT_LEADER_OR_FOLLOWER.exception("node " + known.leader() + ", the leader of the metadata quorum, does not respond: " + unanswered.getMessage());
             }
         };
     }
@@ -83,7 +85,7 @@ public final class DescribeQuorum implements Handler {
     private static NodeCollection nodes(QuorumStatus known) {
         NodeCollection nodes = new NodeCollection();
         for (QuorumStatus.Replica replica : known.replicas()) {
-            // One that has lost its disk is there twice for a while.
+            // A node that has lost its disk is listed twice for a while.
             if (replica.votes() && !replica.address().isEmpty() && nodes.find(replica.node()) == null) {
                 Node node = new Node().setNodeId(replica.node());
                 node.listeners().add(new Listener().setName(LISTENER).setHost(Utils.getHost(replica.address())).setPort(Utils.getPort(replica.address())));

@@ -9,10 +9,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A partition as clients are told of it.
+ * A partition as it is described to clients.
  *
- * @param state   by the cluster image; without a leader if that one is not there
- * @param offline replicas whose node is not there or whose disk failed
+ * @param state the state in the cluster image, without a leader if the leader is offline
+ * @param offline the replicas whose node is down or whose disk has failed
  */
 record DescribedPartition(PartitionState state, List<Integer> offline) {
 
@@ -20,7 +20,7 @@ record DescribedPartition(PartitionState state, List<Integer> offline) {
         ClusterImage image = metadata.image();
         PartitionState state = metadata.partition(topic, index);
         int self = metadata.self().id();
-        // A node knows its own disks only.
+        // A node knows only the state of its own disks.
         boolean failedHere = state.leader() == self && !metadata.isOnline(new TopicPartition(topic.name(), index));
         List<Integer> offline = state.replicas().stream().filter(node -> !image.isLive(node) || failedHere && node == self).toList();
         return new DescribedPartition(offline.contains(state.leader()) ? state.withoutLeader() : state, offline);

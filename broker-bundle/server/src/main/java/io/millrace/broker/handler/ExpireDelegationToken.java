@@ -16,7 +16,7 @@ import org.apache.kafka.common.requests.ExpireDelegationTokenRequest;
 import org.apache.kafka.common.requests.ExpireDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Ends a token at once, if the period is below 0, or sets its end anew. */
+/** Removes a delegation token if the period is negative, and otherwise sets its expiry time. */
 final class ExpireDelegationToken implements Handler {
 
     private final ClusterMetadata metadata;

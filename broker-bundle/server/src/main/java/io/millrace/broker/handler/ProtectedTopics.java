@@ -9,7 +9,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.internals.Topic;
 
-/** What no client may do to the topics that hold the state of the broker or of the platform. Pure. */
+/** Restricts what clients may do to the internal topics of the broker and the platform. Pure. */
 final class ProtectedTopics {
 
     private ProtectedTopics() { }
@@ -21,7 +21,7 @@ final class ProtectedTopics {
 
     static void checkDeletion(String topic) {
         if (Topic.isInternal(topic)) {
-            throw new InvalidTopicException("topic " + topic + " is internal: groups and transactions live in it");
+            throw new InvalidTopicException("topic " + topic + " is internal and cannot be deleted: it holds the state of groups or transactions");
         }
         if (PlatformTopics.BUILT_IN.contains(topic)) {
             throw new InvalidTopicException("topic " + topic + " is internal and cannot be deleted: it holds the state"
@@ -29,7 +29,7 @@ final class ProtectedTopics {
         }
     }
 
-    /** The same change, which fails if it would let retention delete an internal topic's records. */
+    /** Wraps a change so that it fails if it would let retention delete an internal topic's records. */
     static UnaryOperator<Map<String, String>> keepingCompaction(ConfigResource resource,
             UnaryOperator<Map<String, String>> change) {
         if (resource.type() != ConfigResource.Type.TOPIC || !isInternal(resource.name())) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.RenewDelegationTokenRequest;
 import org.apache.kafka.common.requests.RenewDelegationTokenResponse;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Puts off the end of a token, for its owner and its renewers. */
+/** Renews a delegation token for its owner or one of its renewers. */
 final class RenewDelegationToken implements Handler {
 
     private final ClusterMetadata metadata;

@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.SaslAuthenticateResponse;
 
-/** Tells a client that names who it is that nobody logs in here. Where clients do, their connections answer it. */
+/** Rejects SaslAuthenticate on a listener without SASL. On a SASL listener the connection handles the request. */
 final class SaslAuthenticate implements Handler {
 
     @Override

@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.SaslHandshakeResponse;
 
-/** Tells a client that names a mechanism that nobody logs in here. Where clients do, their connections answer it. */
+/** Rejects SaslHandshake on a listener without SASL. On a SASL listener the connection handles the request. */
 final class SaslHandshake implements Handler {
 
     @Override

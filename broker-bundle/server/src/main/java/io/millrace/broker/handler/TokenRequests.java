@@ -4,17 +4,17 @@ import io.millrace.broker.request.Call;
 import org.apache.kafka.common.errors.UnsupportedByAuthenticationException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** Who may ask for anything about delegation tokens: whoever has logged in, and not by one. */
+/** Allows delegation token requests only from clients that have authenticated, and not with such a token. */
 final class TokenRequests {
 
     private TokenRequests() {
     }
 
-    /** @throws UnsupportedByAuthenticationException to others */
+    /** @throws UnsupportedByAuthenticationException for any other client */
     static KafkaPrincipal requester(Call call) {
         KafkaPrincipal who = call.caller().principal();
         if (who.equals(KafkaPrincipal.ANONYMOUS) || who.tokenAuthenticated()) {
-            throw new UnsupportedByAuthenticationException("Delegation Token requests are for clients that log in, and not by a delegation token");
+            throw new UnsupportedByAuthenticationException("Delegation Token requests require a client that has authenticated, and not with a delegation token");
         }
         return who;
     }

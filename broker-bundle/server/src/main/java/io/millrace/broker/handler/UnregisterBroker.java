@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.UnregisterBrokerRequest;
 import org.apache.kafka.common.requests.UnregisterBrokerResponse;
 
-/** Forgets a node that does not come back. */
+/** Unregisters a node that will not return. */
 public final class UnregisterBroker implements Handler {
 
     private final ClusterMetadata metadata;
@@ -25,8 +25,8 @@ public final class UnregisterBroker implements Handler {
     private final Supplier<Optional<String>> missingMajority;
 
     /**
-     * @param quorum          has the node leave those who agree on the metadata
-     * @param missingMajority what they wait for, if they have no leader
+     * @param quorum removes a node from the metadata quorum
+     * @param missingMajority describes what the quorum is waiting for, if it has no leader
      */
     public UnregisterBroker(ClusterMetadata metadata, IntConsumer quorum, Supplier<Optional<String>> missingMajority) {
         this.missingMajority = missingMajority;
@@ -52,7 +52,7 @@ public final class UnregisterBroker implements Handler {
                 Optional<String> awaited = refused instanceof RetriableException ? missingMajority.get() : Optional.empty();
                 // Admin clients retry NOT_CONTROLLER and timeouts, and then report a timeout of their own without this text.
                 response.setErrorCode((awaited.isPresent() ? Errors.INVALID_REQUEST : Errors.forException(refused)).code())
-                        .setErrorMessage(awaited.map(why -> "node " + metadata.self().id() + " knows no leader of its cluster: " + why).orElse(refused.getMessage()));
+                        .setErrorMessage(awaited.map(why -> "node " + metadata.self().id() + " knows no leader of the metadata quorum: " + why).orElse(refused.getMessage()));
             }
             return new UnregisterBrokerResponse(response);
         };

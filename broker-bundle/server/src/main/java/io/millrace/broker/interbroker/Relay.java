@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands for another node on this machine: what clients say to its port, that node hears, and decides who they are. So who connects here without the secret of this
- * process is sent away there. Each connection has two threads.
+ * A loopback proxy for another node. It forwards the bytes of its clients to that node, which authenticates them and
+ * rejects any client without this process's secret. Each connection has two threads.
  */
 final class Relay implements AutoCloseable {
 
@@ -30,7 +30,7 @@ final class Relay implements AutoCloseable {
     /** Connects to the other node. */
     @FunctionalInterface
     interface Way {
-        /** @param port of this relay */
+        /** @param port the port of this relay */
         PeerStream open(int port) throws IOException;
     }
 
@@ -48,9 +48,9 @@ final class Relay implements AutoCloseable {
             this.server = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             this.port = ((InetSocketAddress) server.getLocalAddress()).getPort();
         } catch (IOException none) {
-            throw new UncheckedIOException("no port to be had for clients of node " + node, none);
+            throw new UncheckedIOException("cannot open a loopback port for in-process clients of node " + node, none);
         }
-        Thread.ofVirtual().name("clients of node " + node).start(this::accept);
+        Thread.ofVirtual().name("relay acceptor for node " + node).start(this::accept);
     }
 
     int port() {
@@ -61,11 +61,11 @@ final class Relay implements AutoCloseable {
         while (!closed) {
             try {
                 SocketChannel client = server.accept();
-                Thread.ofVirtual().name("client of node " + node).start(() -> lead(client));
+                Thread.ofVirtual().name("relay requests to node " + node).start(() -> lead(client));
             } catch (ClosedChannelException ended) {
                 return;
             } catch (IOException | RuntimeException failed) {
-                LOG.warn("a client of node {} cannot be accepted: {}", node, failed.toString());
+                LOG.warn("cannot accept an in-process client of node {}: {}", node, failed.toString());
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
             }
         }
@@ -76,7 +76,7 @@ final class Relay implements AutoCloseable {
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             open.add(client);
             ByteChannel other = there.tls() == null ? there.channel() : there.tls();
-            Thread.ofVirtual().name("answers of node " + node).start(() -> {
+            Thread.ofVirtual().name("relay responses from node " + node).start(() -> {
                 copy(other, client);
                 close(client);
             });
@@ -84,7 +84,7 @@ final class Relay implements AutoCloseable {
                 copy(client, other);
             }
         } catch (IOException gone) {
-            LOG.debug("a client cannot be led to node {}: {}", node, gone.toString());
+            LOG.debug("cannot relay a client to node {}: {}", node, gone.toString());
         } finally {
             open.remove(client);
         }
@@ -101,7 +101,7 @@ final class Relay implements AutoCloseable {
                 buffer.clear();
             }
         } catch (IOException gone) {
-            LOG.trace("a client of node {}: {}", node, gone.toString());
+            LOG.trace("relayed connection to node {} closed: {}", node, gone.toString());
         }
     }
 
@@ -109,7 +109,7 @@ final class Relay implements AutoCloseable {
         try {
             channel.close();
         } catch (Exception _) {
-            // It ended before.
+            // Already closed.
         }
     }
 

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Nodes as clients of each other, and clients in their processes, such as connectors. Those log in at their own node and at others by the secret of their process, and find
- * the others at ports of their own machine. Thread-safe.
+ * Serves Kafka requests from other nodes and from the clients in their processes, such as connectors. In-process
+ * clients authenticate to every node with the secret of their process, and reach other nodes through loopback relays.
+ * Thread-safe.
  */
 public final class Visitors implements Cluster.Visits {
 
@@ -36,9 +37,9 @@ public final class Visitors implements Cluster.Visits {
     private final Map<Integer, Relay> relays = new ConcurrentHashMap<>();
 
     /**
-     * @param internal where clients in this process connect
-     * @param logins   by which they do; null if they need not
-     * @param callers  what principals may do
+     * @param internal the listener for in-process clients
+     * @param logins authenticates those clients; null if the node is unsecured
+     * @param callers creates the authorization context of a principal
      */
     public Visitors(Cluster cluster, int self, Listener internal, PlatformLogins logins, Callers callers) {
         this.cluster = cluster;
@@ -50,7 +51,7 @@ public final class Visitors implements Cluster.Visits {
 
     @Override
     public int port(int node) {
-        // Where nobody logs in, clients find the others by themselves.
+        // In an unsecured cluster, clients connect to the other nodes directly.
         return node == self || logins == null ? internal.address().getPort() : relays
                 .computeIfAbsent(node, to -> new Relay(to, port -> cluster.visit(to, new Visit(logins.secret(), port)))).port();
     }
@@ -66,13 +67,13 @@ public final class Visitors implements Cluster.Visits {
         internal.serve(stream.channel(), stream.tls(), told, entrance);
     }
 
-    /** @return null if it cannot be told at the moment */
+    /** Returns the relay on node {@code clientNode} that leads to {@code node}; null if it is currently unknown. */
     private Node at(int asked, int node) {
         try {
             int port = cluster.lead(asked, node);
             return port == 0 ? null : new Node(node, LOOPBACK, port);
         } catch (IOException later) {
-            LOG.debug("a client in the process of node {} is not told of node {}: {}", asked, node, later.toString());
+            LOG.debug("cannot give an in-process client on node {} the address of node {}: {}", asked, node, later.toString());
             return null;
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -1,2 +1,5 @@
-/** The Kafka protocol between nodes that know each other by certificates: for the node itself, and for clients in its process, which need no certificate. */
+/**
+ * The Kafka protocol between nodes that authenticate each other with certificates. It serves the node itself and its
+ * in-process clients, which need no certificate.
+ */
 package io.millrace.broker.interbroker;

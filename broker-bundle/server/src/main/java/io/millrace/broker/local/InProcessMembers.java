@@ -25,15 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Those who read logs in some process of the cluster and are in a group, which another node may coordinate. The cluster's metadata tells all nodes of them, and
- * each enters those whose group it coordinates, as long as it does. A node that is alone enters its own at once.
+ * Group membership of in-process log readers, whose group another node may coordinate. The members are published in the
+ * cluster metadata, and each node adds them to the groups that it currently coordinates. A single node adds its own
+ * members at once.
  */
 public final class InProcessMembers implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(InProcessMembers.class);
     private static final String KIND = "group-member";
 
-    /** @param nodeEpoch of the registration of its process; -1 as long as that is alone */
+    /** @param nodeEpoch the registration epoch of the member's node; -1 while that is a single node */
     private record Joined(int node, long nodeEpoch, String group, String clientId, Map<String, Integer> partitions) {
 
         byte[] bytes() {
@@ -68,7 +69,7 @@ public final class InProcessMembers implements AutoCloseable {
                 }
                 return new Joined(node, epoch, group, clientId, partitions);
             } catch (IOException damaged) {
-                throw new UncheckedIOException("a member of a group cannot be read", damaged);
+                throw new UncheckedIOException("cannot decode an in-process group member", damaged);
             }
         }
 
@@ -77,7 +78,7 @@ public final class InProcessMembers implements AutoCloseable {
         }
     }
 
-    /** @param keeper the leadership in which the group is coordinated; null as long as this node is alone */
+    /** @param keeper the coordinator's partition and leader epoch; null while this is a single node */
     private record Entered(GroupMember member, LedPartition keeper) {
     }
 
@@ -85,7 +86,7 @@ public final class InProcessMembers implements AutoCloseable {
     private final Coordinators coordinators;
     private final Map<String, Joined> own = new ConcurrentHashMap<>();
     private final Semaphore signal = new Semaphore(0);
-    /** Guarded by the monitor: those that are in a group that this node coordinates. */
+    /** The members of the groups that this node coordinates. Guarded by {@code this}. */
     private final Map<String, Entered> entered = new HashMap<>();
     private volatile boolean closed;
 
@@ -93,7 +94,7 @@ public final class InProcessMembers implements AutoCloseable {
         this.metadata = metadata;
         this.coordinators = coordinators;
         metadata.onChange(signal::release);
-        Thread.ofVirtual().name("members in processes").start(this::work);
+        Thread.ofVirtual().name("in-process group members").start(this::work);
     }
 
     /** @see io.millrace.api.broker.Broker#join */
@@ -136,7 +137,7 @@ public final class InProcessMembers implements AutoCloseable {
                         metadata.decide(this::changes);
                         enter(metadata.image());
                     } catch (RuntimeException later) {
-                        LOG.debug("members of groups are not told to others yet: {}", later.toString());
+                        LOG.debug("cannot publish in-process group members, will retry: {}", later.toString());
                         Thread.sleep(1_000);
                         signal.release();
                     }
@@ -147,7 +148,7 @@ public final class InProcessMembers implements AutoCloseable {
         }
     }
 
-    /** This node's members are told to all, and nobody is told of those whose process is no more. */
+    /** Publishes this node's members, and removes those that have left or whose process has ended. */
     private List<ValueSet> changes(ClusterImage now) {
         Map<String, byte[]> known = now.values().of(KIND);
         long epoch = now.nodes().node(metadata.self().id()).map(NodeImage::epoch).orElse(-1L);

@@ -33,12 +33,12 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
 
 /**
- * Reads a partition wherever it is led: in this process if that is here, and else as a client of its leader. A leader that goes is waited for until there is
- * another one.
+ * Reads a partition from its current leader: in process if this node leads it, otherwise as a Kafka client. If the
+ * leader fails, it waits for the next one.
  */
 final class MovingReader implements LogReader {
 
-    /** The last ones that name topics instead of ids, and that need nothing else. */
+    /** The last versions that identify topics by name instead of ID and need nothing else. */
     private static final short FETCH_VERSION = 12;
     private static final short LIST_VERSION = 7;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -84,7 +84,7 @@ final class MovingReader implements LogReader {
             long left = timeout.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
             int now = (int) Math.max(0, Math.min(left, LONGEST_WAIT_MILLIS));
             Optional<LogReader> here = here();
-            // Not for longer at a time: it may be led elsewhere soon.
+            // Wait in short steps, because leadership may move.
             boolean isThere = here.isPresent() ? here.get().awaitBeyond(offset, isolation, Duration.ofMillis(now)) : end(fetch(offset, 1, isolation, now), isolation) > offset;
             if (isThere || left <= 0) {
                 return isThere;
@@ -128,7 +128,7 @@ final class MovingReader implements LogReader {
             }
             PartitionData data = response.data().responses().getFirst().partitions().getFirst();
             if (Errors.forCode(data.errorCode()) == Errors.OFFSET_OUT_OF_RANGE) {
-                throw new OffsetOutOfRangeException(partition + " has offsets from " + data.logStartOffset() + " on, not " + offset);
+                throw new OffsetOutOfRangeException(partition + " has log start offset " + data.logStartOffset() + "; out of range: offset " + offset);
             }
             check(Errors.forCode(data.errorCode()));
             return data;
@@ -157,17 +157,17 @@ final class MovingReader implements LogReader {
         return isolation == Isolation.READ_COMMITTED ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
     }
 
-    /** Asked of a partition's leader. */
+    /** A request to a partition's leader. */
     private interface Question<A> {
         A ask(int leader) throws IOException;
     }
 
-    /** Asks until somebody answers who leads the partition. */
+    /** Sends the request to the current leader, and retries until it succeeds or times out. */
     private <A> A led(Question<A> question) {
         long began = System.nanoTime();
         while (true) {
-            IOException failure = new IOException("nobody leads it");
-            int leader = metadata.leaderNode(partition).orElseThrow(() -> new UncheckedIOException(new IOException("there is no partition " + partition)));
+            IOException failure = new IOException("the partition has no leader");
+            int leader = metadata.leaderNode(partition).orElseThrow(() -> new UncheckedIOException(new IOException("unknown partition " + partition)));
             if (leader != PartitionState.NO_LEADER) {
                 try {
                     return question.ask(leader);
@@ -182,7 +182,7 @@ final class MovingReader implements LogReader {
                 Thread.sleep(PAUSE_MILLIS);
             } catch (InterruptedException stopped) {
                 Thread.currentThread().interrupt();
-                throw new UncheckedIOException(new IOException("interrupted while nobody leads " + partition, stopped));
+                throw new UncheckedIOException(new IOException("interrupted while waiting for a leader of " + partition, stopped));
             }
         }
     }

@@ -30,7 +30,10 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the rest of the platform knows of the cluster, out of its metadata. Who has a duty stands there, too: any node gives one away whose node is gone. */
+/**
+ * The platform's view of the cluster, backed by the cluster metadata. The metadata also records which node holds each
+ * role ({@code duty}). Any node may reassign the roles of an offline node.
+ */
 public final class SharedCluster implements Cluster, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedCluster.class);
@@ -44,15 +47,15 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     private final Semaphore signal = new Semaphore(0);
     private volatile boolean closed;
 
-    /** @param mayLead whether this node is alone or has a lease */
+    /** @param mayLead whether this is a single node or holds a lease */
     public SharedCluster(ClusterMetadata metadata, BooleanSupplier mayLead) {
         this.metadata = metadata;
         this.mayLead = mayLead;
         metadata.onChange(this::changed);
-        Thread.ofVirtual().name("what the cluster shares").start(this::work);
+        Thread.ofVirtual().name("cluster change notifier").start(this::work);
     }
 
-    /** Something may have changed. */
+    /** Signals that the cluster may have changed. */
     public void changed() {
         signal.release();
     }
@@ -77,11 +80,11 @@ public final class SharedCluster implements Cluster, AutoCloseable {
         try {
             listener.run();
         } catch (RuntimeException failed) {
-            LOG.error("{} cannot follow a change of the cluster", listener, failed);
+            LOG.error("cluster change listener {} failed", listener, failed);
         }
     }
 
-    /** What this node does when it is not alone any more: what it did before. */
+    /** Returns the records that keep this node's roles with it when it becomes part of a multi-node cluster. */
     public List<MetadataRecord> kept() {
         return duties.stream().sorted().<MetadataRecord>map(duty -> new ValueSet(DUTY, duty, Integer.toString(metadata.self().id()).getBytes(StandardCharsets.UTF_8)))
                 .toList();
@@ -102,13 +105,13 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                 return given;
             });
         } catch (RuntimeException later) {
-            LOG.warn("duties of nodes that are gone are not given to others yet: {}", later.getMessage());
-            // Nothing else may change for long.
+            LOG.warn("cannot reassign the roles of offline nodes, will retry: {}", later.getMessage());
+            // Retry on a timer, because the metadata may not change again for a long time.
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::changed);
         }
     }
 
-    /** @return the live node with the fewest duties, so that they spread */
+    /** @return the live node with the fewest roles, so that roles are balanced */
     private static int next(ClusterImage now) {
         return now.nodes().live().stream().min(Comparator.<Integer>comparingLong(node -> now.values().of(DUTY).keySet().stream()
                 .filter(duty -> holder(now, duty) == node).count()).thenComparing(Comparator.naturalOrder())).orElse(-1);
@@ -147,10 +150,10 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     @Override
     public void put(String kind, String name, byte[] value) {
         if (!isShared()) {
-            throw new IllegalStateException("this node is alone, and keeps no values for others");
+            throw new IllegalStateException("a single node does not store cluster-wide values");
         }
         if (value != null && value.length > MOST_BYTES) {
-            throw new IllegalArgumentException(kind + " " + name + " has " + value.length + " bytes; a cluster keeps at most " + MOST_BYTES + " for each");
+            throw new IllegalArgumentException(kind + " " + name + " has " + value.length + " bytes; the limit for a cluster-wide value is " + MOST_BYTES + " bytes");
         }
         metadata.decide(_ -> List.of(new ValueSet(kind, name, value)));
     }

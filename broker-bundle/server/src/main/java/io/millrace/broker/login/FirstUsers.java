@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users that somebody who can write to the data folder wants to have from the next start on: without one, nobody could log in to add others. A line each, of the
- * form MECHANISM USER=CREDENTIAL, as {@code millrace secure} writes them. The file is gone once they are in the cluster's metadata.
+ * Imports the initial users at startup from a file in the data directory. Without them, no one could authenticate to
+ * add other users. Each line has the form MECHANISM USER=CREDENTIAL, as written by {@code millrace secure}. The file is
+ * deleted once the users are in the cluster metadata.
  */
 public final class FirstUsers {
 
@@ -27,7 +28,7 @@ public final class FirstUsers {
     private FirstUsers() {
     }
 
-    /** @param data the broker's own folder, beside which the file is */
+    /** @param data the broker's data directory; the file is its sibling */
     public static void enter(Path data, ClusterMetadata metadata) {
         Path file = data.resolveSibling(FILE);
         if (!Files.exists(file)) {
@@ -37,16 +38,16 @@ public final class FirstUsers {
             List<ValueSet> users = TextFile.read(file).properties().entrySet().stream().map(user -> Users.record(user.getKey(), user.getValue())).toList();
             agree(metadata, users);
             Files.delete(file);
-            LOG.info("{} credentials of {} are in force", users.size(), file);
+            LOG.info("imported {} credentials from {}", users.size(), file);
         } catch (RetriableException alone) {
-            throw new IllegalStateException(file + " is not in force, since the other nodes have not agreed on it within " + PATIENCE.toSeconds()
-                    + " s; start this node again when more than half of them are there", alone);
+            throw new IllegalStateException(file + " was not imported: the metadata quorum did not commit it within " + PATIENCE.toSeconds()
+                    + " s; start this node again when a majority of the voters is running", alone);
         } catch (IOException | RuntimeException unusable) {
-            throw new IllegalStateException(file + " cannot be taken over: " + unusable.getMessage() + "; remove it, and run 'millrace secure' again", unusable);
+            throw new IllegalStateException(file + " cannot be imported: " + unusable.getMessage() + "; remove it, and run 'millrace secure' again", unusable);
         }
     }
 
-    /** A node of several that has just started takes no part in decisions before it has a lease. */
+    /** Retries, because a cluster node that has just started cannot change metadata until it has a lease. */
     private static void agree(ClusterMetadata metadata, List<ValueSet> users) {
         long began = System.nanoTime();
         while (true) {

@@ -5,10 +5,10 @@ import java.util.Optional;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** By what clients of a listener can log in. Thread-safe. */
+/** The SASL mechanisms of a listener. Thread-safe. */
 public interface Logins {
 
-    /** Why somebody is not let in: for the log, not for the client. */
+    /** Receives the reason for a failed authentication. It is logged, not sent to the client. */
     interface Reason {
         void because(String reason);
     }
@@ -19,10 +19,10 @@ public interface Logins {
     /** @param mechanism one of {@link #mechanisms} */
     SaslServer server(String mechanism, Reason reason);
 
-    /** Who it is that a server let in. */
+    /** Returns the principal that a completed SASL server has authenticated. */
     KafkaPrincipal principal(SaslServer complete);
 
-    /** For how many milliseconds a login is good, at most; empty for ever. */
+    /** Returns the maximum session lifetime in milliseconds; empty for no limit. */
     default Optional<Long> lifetimeMillis() {
         return Optional.empty();
     }

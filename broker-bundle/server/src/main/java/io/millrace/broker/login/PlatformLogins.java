@@ -17,8 +17,8 @@ import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 
 /**
- * Clients in the node's own process log in with a secret that only this process knows, and that it forgets with its end. Each says as whom it works: as
- * a connector, a job or the platform.
+ * Authenticates in-process clients with a secret that only this process knows and that is never stored. Each client
+ * names the principal that it acts as: a connector, a job or the platform.
  */
 public final class PlatformLogins implements Logins {
 
@@ -32,25 +32,25 @@ public final class PlatformLogins implements Logins {
         secret = HexFormat.of().formatHex(random);
     }
 
-    /** Of another node's process. */
+    /** Uses the secret of another node's process. */
     public PlatformLogins(String secret) {
         this.secret = secret;
     }
 
-    /** For other nodes, at which these clients log in, too. */
+    /** Returns the secret, for the other nodes that these clients authenticate to. */
     public String secret() {
         return secret;
     }
 
     /**
-     * What a client is made with, beside its address.
+     * Returns the settings that a client needs besides the address.
      *
-     * @param principal as access rules have it, such as {@code Connector:orders}
+     * @param principal as ACLs name it, such as {@code Connector:orders}
      */
     public Map<String, String> settings(String principal) {
         if (CONTROL.matcher(principal).find()) {
-            // Names of an identity provider may have some, and they would end the name here.
-            throw new IllegalArgumentException("a name with control characters cannot be worked under");
+            // Names from an identity provider may contain control characters, which would end the name here.
+            throw new IllegalArgumentException("a principal name must not contain control characters");
         }
         String quoted = principal.replace("\\", "\\\\").replace("\"", "\\\"");
         return Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", PlainSaslServer.PLAIN_MECHANISM, "sasl.jaas.config",
@@ -70,7 +70,7 @@ public final class PlatformLogins implements Logins {
     private void answer(Callback[] callbacks, Reason reason) throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
             switch (callback) {
-                case NameCallback name -> reason.because(name.getDefaultName() + " is not of this process; clients of others use another address");
+                case NameCallback name -> reason.because(name.getDefaultName() + " is not an in-process client; other clients must use another listener");
                 case PlainAuthenticateCallback password -> password.authenticated(MessageDigest.isEqual(secret.getBytes(StandardCharsets.US_ASCII),
                         new String(password.password()).getBytes(StandardCharsets.UTF_8)));
                 default -> throw new UnsupportedCallbackException(callback);

@@ -2,7 +2,7 @@ package io.millrace.broker.login;
 
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** The principal of a client in a node's process that works for a caller at another address, such as one over HTTP. */
+/** The principal of an in-process client that acts for a remote caller, such as an HTTP client. */
 public final class RemotePrincipal extends KafkaPrincipal {
 
     private final String host;
@@ -16,7 +16,7 @@ public final class RemotePrincipal extends KafkaPrincipal {
         return host;
     }
 
-    /** Equal to the principal that the same user has as a Kafka client, which this one is not. */
+    /** Returns a principal that equals the same user's principal as a Kafka client. This subclass does not. */
     public KafkaPrincipal plain() {
         return new KafkaPrincipal(getPrincipalType(), getName());
     }

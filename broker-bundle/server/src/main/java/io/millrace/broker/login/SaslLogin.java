@@ -16,8 +16,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
 
 /**
- * One client's login, and its further ones on the same connection (KIP-368): what it is answered, without a socket. After a failure the connection is to be
- * closed. Confined to one thread at a time.
+ * The SASL state of one connection, including re-authentication (KIP-368). It computes responses and has no socket. The
+ * connection must be closed after a failure. Confined to one thread at a time.
  */
 public final class SaslLogin {
 
@@ -34,15 +34,15 @@ public final class SaslLogin {
         this.logins = logins;
     }
 
-    /** The first word: by which mechanism. */
+    /** Handles SaslHandshake, which selects the mechanism. */
     public AbstractResponse handshake(SaslHandshakeRequestData request, short version) {
         SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(logins.mechanisms());
         if (server != null) {
-            failure = "it began to log in anew before it was done";
+            failure = "the client sent another SaslHandshake before authentication was complete";
             return new SaslHandshakeResponse(response.setErrorCode(Errors.ILLEGAL_SASL_STATE.code()));
         }
         if (!logins.mechanisms().contains(request.mechanism()) || mechanism != null && !mechanism.equals(request.mechanism())) {
-            failure = "the mechanism " + request.mechanism() + " is not enabled here; there are " + logins.mechanisms() + " (sasl.enabled.mechanisms)";
+            failure = "SASL mechanism " + request.mechanism() + " is not enabled; enabled are " + logins.mechanisms() + " (sasl.enabled.mechanisms)";
             return new SaslHandshakeResponse(response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()));
         }
         mechanism = request.mechanism();
@@ -51,12 +51,12 @@ public final class SaslLogin {
         return new SaslHandshakeResponse(response);
     }
 
-    /** Whether the next frame is no request but the mechanism's own words, as clients before Kafka 1.0 send them. */
+    /** Whether the next frame is a raw SASL token instead of a request, as clients before Kafka 1.0 send it. */
     public boolean expectsToken() {
         return isRaw && server != null;
     }
 
-    /** @return what to answer to such a frame; empty if it failed, which such a client learns by the end of the connection */
+    /** @return the response to a raw SASL token; empty on failure, which such a client sees as a closed connection */
     public Optional<byte[]> token(byte[] token, long nowMillis) {
         try {
             byte[] answer = evaluate(token, nowMillis);
@@ -70,7 +70,7 @@ public final class SaslLogin {
     public AbstractResponse authenticate(SaslAuthenticateRequestData request, long nowMillis) {
         SaslAuthenticateResponseData response = new SaslAuthenticateResponseData();
         if (server == null) {
-            failure = "it sent what belongs to a mechanism and had chosen none";
+            failure = "the client sent SaslAuthenticate without a SaslHandshake";
             return new SaslAuthenticateResponse(response.setErrorCode(Errors.ILLEGAL_SASL_STATE.code())
                     .setErrorMessage("SaslAuthenticate request received without a SaslHandshake before it"));
         }
@@ -104,7 +104,7 @@ public final class SaslLogin {
 
     private void fail(Exception refused) {
         String told = String.valueOf(refused.getMessage());
-        failure = told.contains("client nonce") ? "it sends its nonce twice, as librdkafka before 2.6.1 does with SCRAM; have it log in by PLAIN, or use a newer one"
+        failure = told.contains("client nonce") ? "the client sends its SCRAM nonce twice, as librdkafka before 2.6.1 does; use PLAIN or upgrade the client"
                 : told.contains("principals") || reason.isEmpty() ? told : reason;
         end();
     }
@@ -119,17 +119,17 @@ public final class SaslLogin {
         }
     }
 
-    /** Who it is; null until it is known. */
+    /** Returns the authenticated principal; null until authentication is complete. */
     public KafkaPrincipal principal() {
         return principal;
     }
 
-    /** Why the client is not let in; null as long as it may be. */
+    /** Returns why authentication failed; null if it has not. */
     public String failure() {
         return failure;
     }
 
-    /** Whether the client should have logged in again by now. */
+    /** Whether the session has expired without re-authentication. */
     public boolean isOver(long nowMillis) {
         return nowMillis > expiresAt;
     }

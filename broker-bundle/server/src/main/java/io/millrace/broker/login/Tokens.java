@@ -21,33 +21,33 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallback
 import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslServer;
 
 /**
- * Clients log in with tokens that an identity provider signed for them (KIP-768). Kafka's own classes look at these, so keys of the configuration mean what they
- * do there. Thread-safe.
+ * Validates OAUTHBEARER tokens that an identity provider has signed (KIP-768). It uses Kafka's own validator, so the
+ * settings mean the same as in Kafka. Thread-safe.
  */
 public final class Tokens {
 
     public static final String MECHANISM = "OAUTHBEARER";
     private static final String KEYS = "sasl.oauthbearer.jwks.endpoint.url";
-    /** A property of the process, by which Kafka asks its operator again whether it may go there. */
+    /** The system property in which Kafka requires the operator to allow the URL. */
     private static final String ALLOWED = BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG;
 
     private final JwtValidator validator = new DefaultJwtValidator();
 
     /**
-     * Gets the provider's keys.
+     * Fetches the provider's signing keys.
      *
-     * @param settings keys that begin with {@code sasl.oauthbearer.}
-     * @throws IllegalStateException if there are none to be had, naming the configuration key
+     * @param settings the settings that start with {@code sasl.oauthbearer.}
+     * @throws IllegalStateException if the keys cannot be fetched; the message names the setting
      */
     public Tokens(Map<String, String> settings) {
         Map<String, String> given = new HashMap<>(settings);
         given.values().removeIf(String::isBlank);
         String url = given.get(KEYS);
         if (url == null) {
-            throw new IllegalStateException("sasl.enabled.mechanisms has " + MECHANISM + ", and it is not known who signs the tokens; set " + KEYS
+            throw new IllegalStateException("sasl.enabled.mechanisms includes " + MECHANISM + ", but no signing keys are configured; set " + KEYS
                     + " to the identity provider's keys (JWKS)");
         }
-        // Whoever writes the configuration operates the process.
+        // The author of the configuration is the operator, so the configured URL is allowed.
         if (System.getProperty(ALLOWED) == null) {
             System.setProperty(ALLOWED, url);
         }
@@ -59,12 +59,12 @@ public final class Tokens {
             while (root.getCause() != null) {
                 root = root.getCause();
             }
-            throw new IllegalStateException(KEYS + "=" + url + ": the identity provider's keys cannot be used: " + root.getMessage() + "; correct the keys sasl.oauthbearer.*",
+            throw new IllegalStateException(KEYS + "=" + url + ": the identity provider's keys cannot be used: " + root.getMessage() + "; correct the sasl.oauthbearer.* settings",
                     unusable);
         }
     }
 
-    /** Whose token it is; empty unless it is valid. */
+    /** Returns the token's principal; empty if the token is invalid. */
     public Optional<KafkaPrincipal> principal(String token) {
         try {
             return Optional.of(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, validator.validate(token).principalName()));
@@ -77,7 +77,7 @@ public final class Tokens {
         return new OAuthBearerSaslServer(new Looking(validator, reason));
     }
 
-    /** Of one login. */
+    /** The callback handler of one authentication. */
     private record Looking(JwtValidator validator, Logins.Reason reason) implements AuthenticateCallbackHandler {
 
         @Override
@@ -90,7 +90,7 @@ public final class Tokens {
             for (Callback callback : callbacks) {
                 switch (callback) {
                     case OAuthBearerValidatorCallback token -> look(token);
-                    // What clients say besides is not used here.
+                    // SASL extensions are accepted but not used.
                     case OAuthBearerExtensionsValidatorCallback more -> more.inputExtensions().map().keySet().forEach(more::valid);
                     default -> throw new UnsupportedCallbackException(callback);
                 }
@@ -101,17 +101,17 @@ public final class Tokens {
             try {
                 callback.token(validator.validate(callback.tokenValue()));
             } catch (JwtValidatorException invalid) {
-                // What is wrong stands behind all that the token says, which is in braces.
+                // The reason follows the token's claims, which are in braces.
                 String told = String.valueOf(invalid.getMessage());
                 int behind = told.lastIndexOf("}) rejected ");
-                reason.because("its token is not valid: " + told.substring(behind < 0 ? 0 : behind + 3));
+                reason.because("invalid token: " + told.substring(behind < 0 ? 0 : behind + 3));
                 callback.error("invalid_token", null, null);
             }
         }
 
         @Override
         public void close() {
-            // Others use the validator, too.
+            // The validator is shared, so it stays open.
         }
     }
 }

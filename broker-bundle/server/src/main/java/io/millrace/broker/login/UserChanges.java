@@ -22,10 +22,10 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * Decides on changes of users' credentials (KIP-554).
+ * Validates changes of SCRAM credentials (KIP-554) and turns them into metadata records.
  *
- * @param records what is to be in force
- * @param results by user: null, or why nothing of that user changes
+ * @param records the records to commit
+ * @param results by user: null on success, or why that user is not changed
  */
 public record UserChanges(List<MetadataRecord> records, Map<String, ApiException> results) {
 
@@ -44,7 +44,7 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
         }
         changes.records.addAll(byUser.values());
         for (ScramCredentialDeletion deletion : request.deletions()) {
-            // Whoever cannot log in any more is not to have others do it for him.
+            // A user who loses the last credential also loses all delegation tokens.
             if (byUser.containsKey(deletion.name()) && Users.all(image).get(deletion.name()).size() == 1) {
                 changes.records.addAll(DelegationTokens.removalOf(image, deletion.name()));
             }
@@ -92,14 +92,14 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
             return Users.record(mechanism, upsertion.name(), new ScramCredential(upsertion.salt(), formatter.storedKey(formatter.clientKey(upsertion.saltedPassword())),
                     formatter.serverKey(upsertion.saltedPassword()), upsertion.iterations()));
         } catch (GeneralSecurityException | IllegalArgumentException wrong) {
-            throw new UnacceptableCredentialException("the salted password is none: " + wrong.getMessage());
+            throw new UnacceptableCredentialException("invalid salted password: " + wrong.getMessage());
         }
     }
 
-    /** @throws UnacceptableCredentialException unless somebody can be called so */
+    /** @throws UnacceptableCredentialException if the user name is invalid */
     public static void checkName(String user) {
         if (user.isBlank() || user.length() > LONGEST_NAME || CONTROL.matcher(user).matches()) {
-            throw new UnacceptableCredentialException("Username must have 1 to " + LONGEST_NAME + " letters, and no control characters");
+            throw new UnacceptableCredentialException("Username must have 1 to " + LONGEST_NAME + " characters and no control characters");
         }
     }
 
@@ -115,11 +115,11 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
         throw new UnsupportedSaslMechanismException("Unknown SCRAM mechanism");
     }
 
-    /** What makes the password the user's, by each mechanism. */
+    /** Returns the records that set the user's password for every SCRAM mechanism. */
     public static List<MetadataRecord> password(String user, String password) {
         checkName(user);
         if (password.isBlank() || CONTROL.matcher(password).matches()) {
-            throw new UnacceptableCredentialException("a password must not be blank, and have no control characters such as line ends");
+            throw new UnacceptableCredentialException("a password must not be blank or contain control characters such as line breaks");
         }
         List<MetadataRecord> records = new ArrayList<>();
         for (ScramMechanism mechanism : ScramMechanism.values()) {
@@ -132,7 +132,7 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
         return records;
     }
 
-    /** What takes the user's passwords and tokens away; nothing if there is neither. */
+    /** Returns the records that remove the user's credentials and delegation tokens; empty if there are none. */
     public static List<MetadataRecord> removal(String user, ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>(DelegationTokens.removalOf(image, user));
         Users.all(image).getOrDefault(user, Map.of()).keySet().forEach(mechanism -> records.add(Users.record(mechanism, user, null)));

@@ -19,12 +19,12 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
 
 /**
- * Users log in with their passwords, the same for all mechanisms, or with tokens.
+ * Authenticates users with a password, which is the same for all mechanisms, or with a token.
  *
- * @param mechanisms     those that the configuration lets be
- * @param lifetimeMillis {@code connections.max.reauth.ms}; empty for none
- * @param tokens         null if they are not among the mechanisms
- * @param delegated      what those log in by who work for a user
+ * @param mechanisms the enabled mechanisms
+ * @param lifetimeMillis {@code connections.max.reauth.ms}; empty for no limit
+ * @param tokens null unless OAUTHBEARER is enabled
+ * @param delegated authenticates clients with delegation tokens
  */
 public record UserLogins(Users users, List<String> mechanisms, Optional<Long> lifetimeMillis, Tokens tokens, TokenLogins delegated) implements Logins {
 
@@ -54,10 +54,10 @@ public record UserLogins(Users users, List<String> mechanisms, Optional<Long> li
             switch (callback) {
                 case NameCallback name -> {
                     user = name.getDefaultName();
-                    reason.because(users.exists(user) ? "the password of " + user + " is wrong" : "there is no user " + user);
+                    reason.because(users.exists(user) ? "the password of user " + user + " is wrong" : "unknown user " + user);
                 }
-                case DelegationTokenCredentialCallback token -> reason.because(delegated.answer(scram, user, token) ? "the secret of delegation token " + user + " is wrong"
-                        : "there is no delegation token " + user + ", or it has expired");
+                case DelegationTokenCredentialCallback token -> reason.because(delegated.answer(scram, user, token) ? "the HMAC of delegation token " + user + " is wrong"
+                        : "delegation token " + user + " does not exist or has expired");
                 case ScramCredentialCallback credential -> credential.scramCredential(users.credentialOrDecoy(scram, user));
                 case PlainAuthenticateCallback password -> password.authenticated(users.isPassword(user, password.password()));
                 default -> throw new UnsupportedCallbackException(callback);

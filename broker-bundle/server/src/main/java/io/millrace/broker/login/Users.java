@@ -21,22 +21,25 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /**
- * Users, as the cluster's metadata has them: not their passwords, but what SCRAM makes of them, by which a password can be recognised. Thread-safe.
+ * The users in the cluster metadata. It stores SCRAM credentials, which can verify a password, and no passwords.
+ * Thread-safe.
  */
 public final class Users {
 
-    /** Of new passwords. */
+    /** The SCRAM iteration count for new passwords. */
     public static final int ITERATIONS = 8192;
     static final String KIND = "user-credential";
     private static final int MOST_REMEMBERED = 1_000;
 
-    /** A password that was recognised, and the credential that it was recognised by. */
+    /** The digest of a verified password, and the credential that verified it. */
     private record Recognised(ScramCredential credential, byte[] digest) {
     }
 
     private final Supplier<ClusterImage> image;
     private final byte[] secret = new byte[32];
-    /** By user, so that who comes again and again does not cost thousands of rounds each time. Guarded by itself. */
+    /**
+     * A cache by user, so that repeated authentication does not cost thousands of iterations each. Guarded by itself.
+     */
     private final Map<String, Recognised> recognised = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -58,11 +61,11 @@ public final class Users {
     }
 
     /**
-     * One that was made elsewhere.
+     * Returns the record for a credential that was created elsewhere.
      *
-     * @param name       mechanism and user with a space between them
+     * @param name the mechanism and the user, separated by a space
      * @param credential in Kafka's text form
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if either is malformed
      */
     public static ValueSet record(String name, String credential) {
         int space = name.indexOf(' ');
@@ -81,7 +84,7 @@ public final class Users {
         return ScramCredentialUtils.credentialFromString(new String(value, StandardCharsets.US_ASCII));
     }
 
-    /** All users, each with what they can log in with. */
+    /** Returns all users with their credentials. */
     public static Map<String, Map<ScramMechanism, ScramCredential>> all(ClusterImage image) {
         Map<String, Map<ScramMechanism, ScramCredential>> users = new TreeMap<>();
         image.values().of(KIND).forEach((name, value) -> {
@@ -96,7 +99,9 @@ public final class Users {
         return Arrays.stream(ScramMechanism.values()).anyMatch(mechanism -> credential(image.get(), mechanism, user).isPresent());
     }
 
-    /** Of a user that does not exist it is one that no password fits, always the same: so nobody learns who exists. */
+    /**
+     * For an unknown user, returns a decoy with a stable salt that no password matches. This prevents user enumeration.
+     */
     ScramCredential credentialOrDecoy(ScramMechanism mechanism, String user) {
         return credential(image.get(), mechanism, user).orElseGet(() -> {
             try {
@@ -109,7 +114,10 @@ public final class Users {
         });
     }
 
-    /** Is another text as soon as the user has another password, even the same one again; empty if there is no such user. */
+    /**
+     * Returns a string that changes whenever the user's password is set, even to the same value; empty for an unknown
+     * user.
+     */
     public String stamp(String user) {
         Map<String, byte[]> credentials = image.get().values().of(KIND);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -121,10 +129,10 @@ public final class Users {
         }
     }
 
-    /** Whether that is the user's password. Takes some milliseconds the first time. */
+    /** Whether the password is the user's. The first check takes some milliseconds. */
     public boolean isPassword(String user, char[] password) {
         if (password.length == 0) {
-            // Nobody has it, and it is no key for an HMAC.
+            // No user has an empty password, and it is not a valid HMAC key.
             return false;
         }
         ScramMechanism mechanism = Arrays.stream(ScramMechanism.values()).filter(one -> credential(image.get(), one, user).isPresent()).findFirst()

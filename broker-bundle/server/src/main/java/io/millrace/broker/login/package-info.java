@@ -1,2 +1,2 @@
-/** Who clients are: users and their passwords, and SASL, by which clients prove that they know them. */
+/** Authentication: users, their credentials, and SASL. */
 package io.millrace.broker.login;

@@ -6,16 +6,17 @@ import io.millrace.broker.metadata.TopicImage;
 import io.millrace.broker.replica.Assigned;
 
 /**
- * How many partitions are how, by the cluster's image. What replicas are missing is counted by the partition's leader, so that the sum over all nodes is right.
+ * Partition counts derived from the cluster image. Only a partition's leader counts its missing replicas, so that the
+ * sum over all nodes is correct.
  *
- * @param partitions      of the cluster
- * @param leaderless      those of them that nobody leads
- * @param notPreferred    those that another node leads than the first of their replicas
- * @param led             by this node, as are all that follow
- * @param underReplicated some replica is not in sync
- * @param underMinIsr     {@code acks=all} is refused
- * @param atMinIsr        it would be, were one replica less in sync
- * @param reassigning     replicas come or go
+ * @param partitions all partitions of the cluster
+ * @param leaderless those without a leader
+ * @param notPreferred those whose leader is not the preferred replica
+ * @param led those that this node leads; the remaining counts are subsets of these
+ * @param underReplicated a replica is not in the ISR
+ * @param underMinIsr the ISR is below {@code min.insync.replicas}, so {@code acks=all} is rejected
+ * @param atMinIsr the ISR is exactly at {@code min.insync.replicas}
+ * @param reassigning replicas are being added or removed
  */
 record ReplicaCounts(int partitions, int leaderless, int notPreferred, int led, int underReplicated, int underMinIsr, int atMinIsr, int reassigning) {
 
@@ -40,7 +41,7 @@ record ReplicaCounts(int partitions, int leaderless, int notPreferred, int led, 
         return new ReplicaCounts(counts[0], counts[1], counts[2], counts[3], counts[4], counts[5], counts[6], counts[7]);
     }
 
-    /** One that is still to come for the first time is not missing. */
+    /** A replica that is still being added does not count as missing. */
     static boolean isUnderReplicated(PartitionState state) {
         return state.isr().size() < state.established();
     }

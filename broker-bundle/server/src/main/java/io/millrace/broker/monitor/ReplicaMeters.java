@@ -19,16 +19,16 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
 
-/** Which replicas are there and who leads them, under the names of Kafka's replica manager, controller and partitions. */
+/** Replica and leadership metrics, under the names of Kafka's ReplicaManager, KafkaController and Partition. */
 final class ReplicaMeters {
 
     private static final Map<Meter, ToDoubleFunction<Assigned>> OF_LED = new LinkedHashMap<>();
 
     static {
-        ofLed("UnderReplicated", "1 on the leader if a replica is missing.", assigned -> ReplicaCounts.isUnderReplicated(assigned.state()) ? 1 : 0);
-        ofLed("UnderMinIsr", "1 on the leader if acks=all is refused for want of replicas.", assigned -> assigned.hasEnoughInSync() ? 0 : 1);
-        ofLed("InSyncReplicasCount", "Replicas in sync, on the leader.", assigned -> assigned.state().isr().size());
-        ofLed("ReplicasCount", "Replicas, on the leader.", assigned -> assigned.state().established());
+        ofLed("UnderReplicated", "1 on the leader if a replica is not in the ISR.", assigned -> ReplicaCounts.isUnderReplicated(assigned.state()) ? 1 : 0);
+        ofLed("UnderMinIsr", "1 on the leader if the ISR is below min.insync.replicas, so that acks=all is rejected.", assigned -> assigned.hasEnoughInSync() ? 0 : 1);
+        ofLed("InSyncReplicasCount", "Size of the ISR, reported by the leader.", assigned -> assigned.state().isr().size());
+        ofLed("ReplicasCount", "Number of replicas, reported by the leader.", assigned -> assigned.state().established());
     }
 
     private final ClusterMetadata metadata;
@@ -36,7 +36,7 @@ final class ReplicaMeters {
     private ClusterImage counted;
     private ReplicaCounts counts;
 
-    /** @param controller id of the node that decides */
+    /** @param controller supplies the node ID of the active controller */
     ReplicaMeters(ClusterMetadata metadata, IntSupplier controller) {
         this.metadata = metadata;
         this.controller = controller;
@@ -48,20 +48,20 @@ final class ReplicaMeters {
 
     void tell(Meters meters) {
         replicas(meters, "LeaderCount", "Partitions that this node leads.", ReplicaCounts::led);
-        replicas(meters, "UnderReplicatedPartitions", "Partitions led here that miss a replica.", ReplicaCounts::underReplicated);
-        replicas(meters, "UnderMinIsrPartitionCount", "Partitions led here that refuse acks=all for want of replicas.", ReplicaCounts::underMinIsr);
-        replicas(meters, "AtMinIsrPartitionCount", "Partitions led here that would refuse acks=all were one replica less in sync.", ReplicaCounts::atMinIsr);
-        replicas(meters, "ReassigningPartitions", "Partitions led here whose replicas come or go.", ReplicaCounts::reassigning);
+        replicas(meters, "UnderReplicatedPartitions", "Partitions led by this node with a replica that is not in the ISR.", ReplicaCounts::underReplicated);
+        replicas(meters, "UnderMinIsrPartitionCount", "Partitions led by this node whose ISR is below min.insync.replicas, so that acks=all is rejected.", ReplicaCounts::underMinIsr);
+        replicas(meters, "AtMinIsrPartitionCount", "Partitions led by this node whose ISR is exactly at min.insync.replicas.", ReplicaCounts::atMinIsr);
+        replicas(meters, "ReassigningPartitions", "Partitions led by this node that are being reassigned.", ReplicaCounts::reassigning);
 
-        meters.gauge(controller("ActiveControllerCount", "1 on the node that decides."), Tags.NONE, () -> controller.getAsInt() == metadata.self().id() ? 1 : 0);
-        meters.gauge(controller("OfflinePartitionsCount", "Partitions without a leader that works."), Tags.NONE,
+        meters.gauge(controller("ActiveControllerCount", "1 on the active controller."), Tags.NONE, () -> controller.getAsInt() == metadata.self().id() ? 1 : 0);
+        meters.gauge(controller("OfflinePartitionsCount", "Partitions without a working leader."), Tags.NONE,
                 () -> now().leaderless() + metadata.offlinePartitions());
-        meters.gauge(controller("PreferredReplicaImbalanceCount", "Partitions that another node leads than is preferred."), Tags.NONE, () -> now().notPreferred());
-        meters.gauge(controller("ActiveBrokerCount", "Nodes that are there."), Tags.NONE, () -> {
+        meters.gauge(controller("PreferredReplicaImbalanceCount", "Partitions whose leader is not the preferred replica."), Tags.NONE, () -> now().notPreferred());
+        meters.gauge(controller("ActiveBrokerCount", "Live nodes."), Tags.NONE, () -> {
             ClusterNodes nodes = metadata.image().nodes();
             return nodes.isEmpty() ? 1 : nodes.live().size();
         });
-        meters.gauge(controller("FencedBrokerCount", "Nodes that are gone."), Tags.NONE,
+        meters.gauge(controller("FencedBrokerCount", "Fenced nodes."), Tags.NONE,
                 () -> metadata.image().nodes().all().stream().filter(NodeImage::fenced).count());
         meters.gauge(controller("GlobalTopicCount", "Topics."), Tags.NONE, () -> metadata.image().topics().size());
         meters.gauge(controller("GlobalPartitionCount", "Partitions."), Tags.NONE, () -> now().partitions());
@@ -73,7 +73,7 @@ final class ReplicaMeters {
         OF_LED.forEach((meter, value) -> meters.gauge(meter, tags, () -> led(log).map(value::applyAsDouble).orElse(0.0)));
     }
 
-    /** Empty if another node leads it, or its disk failed. */
+    /** Empty if another node leads the partition or its disk has failed. */
     private Optional<Assigned> led(PartitionLog log) {
         ClusterImage image = metadata.image();
         return image.topic(log.topicId()).filter(topic -> log.isOnline() && log.topicPartition().partition() < topic.partitions())
@@ -92,7 +92,7 @@ final class ReplicaMeters {
         meters.gauge(KafkaName.gauge("server", "ReplicaManager", name, help), Tags.NONE, () -> value.applyAsInt(now()));
     }
 
-    /** Counted once for all meters that are read from one image. */
+    /** Counts once per image, for all metrics. */
     private synchronized ReplicaCounts now() {
         ClusterImage image = metadata.image();
         if (image != counted) {

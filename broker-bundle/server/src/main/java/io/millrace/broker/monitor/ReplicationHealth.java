@@ -9,7 +9,7 @@ import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What replication cannot fix by itself, beside stopped nodes. */
+/** Reports problems that replication cannot fix by itself, apart from stopped nodes. */
 public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck {
 
     private static final int MAX_NAMED = 5;
@@ -45,7 +45,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
         add(findings, "below the replication factor", vacant,
                 "a replica was on an unregistered node; add a node, or reassign to fewer replicas");
         add(findings, "damaged on this node", damaged, "records are missing or corrupt; they are copied again as soon"
-                + " as another replica is in sync, and with no other replica only deleting them ends this");
+                + " as another replica is in sync; without another replica, the only fix is to delete them");
         return findings;
     }
 

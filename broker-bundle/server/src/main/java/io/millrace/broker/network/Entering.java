@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections of a listener whose clients are still to say who they are. There are never many: the one that has taken longest makes room for the next
- * one, as who is served needs milliseconds. Thread-safe.
+ * The connections of a listener that have not completed their TLS handshake or authentication. Their number is bounded:
+ * the oldest is closed to make room, because a legitimate client needs only milliseconds. Thread-safe.
  */
 final class Entering {
 
@@ -24,14 +24,14 @@ final class Entering {
     private final AtomicInteger count = new AtomicInteger();
     private final LongAdder admitted = new LongAdder();
     private final LongAdder refused = new LongAdder();
-    /** Both guarded by the monitor. */
+    /** Both guarded by {@code this}. */
     private long second;
     private int lines;
 
     void begun(Connection connection) {
         waiting.add(connection);
         if (count.incrementAndGet() > MOST) {
-            // Taken out here: it takes a moment to end, and the next one is to make another one end.
+            // Remove it here: closing takes a moment, and the next new connection must evict a different one.
             Connection oldest = waiting.poll();
             if (oldest != null) {
                 count.decrementAndGet();
@@ -47,10 +47,10 @@ final class Entering {
         (isAdmitted ? admitted : refused).increment();
     }
 
-    /** One line for each, as long as they are not so many that they would fill the disk. */
+    /** Logs a failed authentication. Rate-limited, so that failures cannot fill the disk. */
     void tell(Connection connection, String listener, String host, String reason) {
         if (mayTell()) {
-            LOG.warn("{} refused at {}: {}", connection, listener, Audit.line(reason));
+            LOG.warn("{} failed to authenticate on listener {}: {}", connection, listener, Audit.line(reason));
             Audit.tell("a client", host, false, "log in at " + listener, reason);
         }
     }

@@ -8,25 +8,25 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * What clients have to pass at a listener before they are served. Immutable.
+ * The TLS, authentication and authorization of a listener. Immutable.
  *
- * @param tls     null if nothing is encrypted
- * @param logins  null if nobody has to log in: then a client is who its certificate says, or anonymous
- * @param callers tells what a client may do
- * @param nodes   tells where this node listens for other nodes, {@code host:port}, if one asks here; null if it says nothing of that
+ * @param tls null if the listener does not encrypt
+ * @param logins null without SASL; a client is then identified by its certificate, or is anonymous
+ * @param callers creates the authorization context of a client
+ * @param nodes supplies the {@code host:port} to which a node that connects here is redirected; null for no redirect
  */
 public record Entrance(TlsServer tls, Logins logins, Callers callers, Supplier<String> nodes) {
 
-    /** For everybody, who may do everything. */
+    /** No encryption, no authentication and no ACLs. */
     public static final Entrance OPEN = new Entrance(null, null, (_, _) -> Caller.ANYBODY, null);
 
-    /** Knows what principals may do. */
+    /** Creates the authorization context of a principal. */
     @FunctionalInterface
     public interface Callers {
         Caller caller(KafkaPrincipal principal, InetAddress address);
     }
 
-    /** Whether there is nothing to wait for. */
+    /** Whether connections need no handshake. */
     boolean isOpen() {
         return tls == null && logins == null;
     }

@@ -26,15 +26,15 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** The beginning of a connection: encryption is agreed on, and the client says who it is. Done by the connection's reader, one word after the other. */
+/** The start of a connection: the TLS handshake, then SASL authentication. Runs on the connection's reader thread. */
 final class Entry {
 
-    /** Nobody needs more to log in. */
+    /** The largest frame that is accepted before authentication. */
     private static final int MOST_BYTES = 64 * 1024;
-    /** Whoever guesses passwords waits as long for each. */
+    /** Delays each failure, to slow down password guessing. */
     private static final long AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Somebody is not let in; the message says why, for the log. */
+    /** The client is rejected. The message gives the reason, for the log. */
     static final class RefusedException extends Exception {
 
         private static final long serialVersionUID = 1L;
@@ -44,9 +44,7 @@ final class Entry {
         }
     }
 
-    /**
-     * @param tls null if nothing is encrypted
-     */
+    /** @param tls null if the listener does not encrypt */
     record Wire(TlsChannel tls, FrameReader frames, MemoryAccount account, TransferableChannel output) {
     }
 
@@ -65,9 +63,9 @@ final class Entry {
     }
 
     /**
-     * Blocks until it is known who the client is.
+     * Blocks until the client is authenticated.
      *
-     * @param login what the client logs in by; null where nobody does
+     * @param login the SASL session; null if the listener has no SASL
      */
     KafkaPrincipal principal(SaslLogin login) throws IOException, MalformedRequestException, RefusedException {
         KafkaPrincipal byCertificate = entrance.tls() == null ? KafkaPrincipal.ANONYMOUS : encrypted();
@@ -78,12 +76,12 @@ final class Entry {
         while (login.principal() == null) {
             ByteBuffer frame = wire.frames.next();
             if (frame == null) {
-                throw new IOException("the client went away before it had logged in");
+                throw new IOException("the client disconnected before it had authenticated");
             }
             wire.account.giveBack(wire.frames.loan());
             if (entrance.nodes() != null && Hello.isOne(frame)) {
                 write(PeerServer.elsewhere(entrance.nodes().get()));
-                throw new IOException("it is a node, and was told where those connect");
+                throw new IOException("the peer is a node and was redirected to the cluster listener");
             }
             if (login.expectsToken()) {
                 answerToken(login, frame);
@@ -134,7 +132,7 @@ final class Entry {
         }
         AbstractResponse response = login(login, call, System.currentTimeMillis());
         if (response == null) {
-            throw new RefusedException("it sent " + call.header().apiKey().name + " without having logged in; set security.protocol and sasl.mechanism in the client");
+            throw new RefusedException("the client sent " + call.header().apiKey().name + " before authenticating; set security.protocol and sasl.mechanism in the client");
         }
         if (login.failure() != null) {
             LockSupport.parkNanos(AFTER_FAILURE);
@@ -142,7 +140,7 @@ final class Entry {
         send(call.header(), response);
     }
 
-    /** @return null if the request has nothing to do with logging in */
+    /** @return null if the request is not a SASL request */
     static AbstractResponse login(SaslLogin login, Call call, long nowMillis) {
         return switch (call.request().data()) {
             case SaslHandshakeRequestData request -> login.handshake(request, call.version());

@@ -15,8 +15,9 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * What a {@link Connection} is to a client elsewhere, for one in this process: its requests go the same way through quotas, handlers and metrics. It has no
- * threads: one of the client's serves them, in order, and one awaits the answers, in the same order.
+ * The counterpart of a {@link Connection} for an in-process client. Its requests pass through the same quotas, handlers
+ * and metrics. It has no threads: one client thread serves the requests in order, and another awaits the responses in
+ * the same order.
  */
 public final class LocalConnection {
 
@@ -28,8 +29,8 @@ public final class LocalConnection {
     private int correlation;
 
     /**
-     * @param clientId by which it is limited
-     * @param caller   as whom it works
+     * @param clientId selects the quotas
+     * @param caller the principal that the client acts as
      */
     public LocalConnection(Endpoint endpoint, Handlers handlers, Quotas quotas, String clientId, Caller caller) {
         this.caller = caller;
@@ -40,8 +41,8 @@ public final class LocalConnection {
     }
 
     /**
-     * Does what must be done in the order of requests; blocks first while the client is to be still. The thread must never be interrupted, it writes to files
-     * of the log.
+     * Runs the part of a request that must happen in request order. Blocks first while the client is throttled. The
+     * thread must never be interrupted, because it writes to log files.
      *
      * @param bytes size of the request
      */
@@ -56,12 +57,12 @@ public final class LocalConnection {
         return new Reply(call, answer, timer);
     }
 
-    /** Nobody is made to be still any more. Called by any thread. */
+    /** Ends all throttling. May be called by any thread. */
     public void close() {
         throttle.release();
     }
 
-    /** What a request is answered. Its turn has come when those before it are {@link #await awaited}. */
+    /** The pending response to a request. Responses must be {@link #await awaited} in request order. */
     public final class Reply {
 
         private final Call call;
@@ -79,12 +80,12 @@ public final class LocalConnection {
             return answer.hasFailures();
         }
 
-        /** Blocks until the response is there: an error response if that is how it ended. */
+        /** Blocks until the response is ready. A failure yields an error response. */
         public AbstractResponse await() throws InterruptedException {
             timer.taken();
             AbstractResponse response;
             try {
-                // Who awaits it has time: nobody has to be told.
+                // The caller blocks, so it needs no callback.
                 answer.begin(() -> { });
                 response = answer.await();
             } catch (RuntimeException failure) {

@@ -36,7 +36,7 @@ public final class OpenConnections {
         return Result.COUNTED;
     }
 
-    /** Ends a connection that was counted. */
+    /** Releases a connection that was counted. */
     public void close(InetAddress address) {
         synchronized (this) {
             byAddress.computeIfPresent(address, (_, count) -> count == 1 ? null : Integer.valueOf(count - 1));
@@ -45,7 +45,7 @@ public final class OpenConnections {
         watchers.forEach(Runnable::run);
     }
 
-    /** @param watcher runs after each connection's end, on any thread; must not block */
+    /** @param watcher runs after each connection closes, on any thread; must not block */
     public void onClose(Runnable watcher) {
         watchers.add(watcher);
     }

@@ -4,15 +4,19 @@ import java.io.IOException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
-/** Port: asks another node of the cluster what a client would ask it. */
+/** Port: sends a Kafka request to another node of the cluster. */
 @FunctionalInterface
 public interface Brokers {
 
-    /** Of a node that is alone. */
+    /** For a single node. */
     Brokers NONE = (node, _) -> {
-        throw new IOException("there is no node " + node);
+        throw new IOException("unknown node " + node);
     };
 
-    /** Blocks for the response, not for ever. @throws IOException if none came: then it is unknown whether the node did what was asked */
+    /**
+     * Blocks for the response, with a timeout.
+     *
+     * @throws IOException if no response arrived; the node may or may not have executed the request
+     */
     AbstractResponse ask(int node, AbstractRequest request) throws IOException;
 }

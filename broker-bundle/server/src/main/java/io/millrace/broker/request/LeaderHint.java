@@ -7,11 +7,11 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Where a partition is led, for a client that thought otherwise: so it need not ask for metadata first (KIP-951).
+ * The current leader of a partition, for a client with stale metadata. It saves a metadata request (KIP-951).
  *
- * @param leader the node's id, or -1
- * @param epoch  of its leadership, or -1
- * @param node   where the client reaches it
+ * @param leader the leader's node ID, or -1
+ * @param epoch the leader epoch, or -1
+ * @param node the leader's address for this client
  */
 public record LeaderHint(int leader, int epoch, Optional<Node> node) {
 

@@ -12,7 +12,7 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/** For servers that ask for a context once: each connection gets the keys that there are when it is made. */
+/** An {@link SSLContext} for servers that fetch their context once. Each connection uses the current certificate. */
 public final class FollowingContext extends SSLContext {
 
     public FollowingContext(TlsServer server) {
@@ -29,7 +29,7 @@ public final class FollowingContext extends SSLContext {
 
         @Override
         protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random) throws KeyManagementException {
-            throw new KeyManagementException("the keys are those of the configuration");
+            throw new KeyManagementException("the keys come from the configuration and cannot be replaced");
         }
 
         @Override

@@ -16,7 +16,7 @@ import org.apache.kafka.common.config.types.Password;
 /** Checks that each certificate of a key store belongs to its private key. If it does not, every handshake fails. */
 final class KeyPairs {
 
-    /** By the algorithm of the key. RSA keys are compared by their modulus. */
+    /** Signature algorithms by key algorithm. RSA keys are compared by their modulus instead. */
     private static final Map<String, String> SIGNATURES =
             Map.of("EC", "SHA256withECDSA", "EdDSA", "EdDSA", "DSA", "SHA256withDSA");
 
@@ -24,7 +24,7 @@ final class KeyPairs {
     }
 
     /**
-     * @param settings Kafka's, with which the store was loaded
+     * @param settings Kafka's SSL settings, with which the store was loaded
      * @throws IllegalStateException if a certificate was issued for another key
      */
     static void check(KeyStore store, Map<String, Object> settings) throws GeneralSecurityException {

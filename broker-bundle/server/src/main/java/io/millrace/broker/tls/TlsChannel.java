@@ -14,39 +14,41 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
-/**
- * An encrypted connection that blocks whoever reads or writes. One thread reads; any thread writes, and has written all when it returns.
- */
+/** A blocking TLS channel. One thread reads. Any thread may write, and a write returns only when it is complete. */
 public final class TlsChannel implements ByteChannel {
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
     private static final ByteBuffer[] ONLY_ANSWERS = {NOTHING};
-    /** Of what is encrypted before it is sent; and read before it is decrypted. */
+    /** The size of the network buffers, in TLS records. */
     private static final int MOST_RECORDS = 4;
 
     private final SocketChannel channel;
     private final Supplier<SSLEngine> engines;
     private final ReentrantLock writing = new ReentrantLock();
     private volatile SSLEngine engine;
-    /** The reader's: encrypted and decrypted bytes that are still to be looked at, both ready to be read. */
+    /** Encrypted and decrypted bytes that are not consumed yet, both ready for reading. Used by the reader only. */
     private ByteBuffer arrived;
     private ByteBuffer plain = NOTHING;
     /** Guarded by {@link #writing}. */
     private ByteBuffer leaving = NOTHING;
 
-    /** @param engines asked when the handshake begins */
+    /** @param engines called when the handshake starts */
     public TlsChannel(SocketChannel channel, Supplier<SSLEngine> engines) {
         this(channel, engines, NOTHING);
     }
 
-    /** @param begun what was read of the connection already */
+    /** @param begun the bytes that were already read from the connection */
     public TlsChannel(SocketChannel channel, Supplier<SSLEngine> engines, ByteBuffer begun) {
         this.arrived = begun;
         this.channel = channel;
         this.engines = engines;
     }
 
-    /** To be called once, by the reader, before anything else. @throws SSLException if both sides cannot agree; the other side is told */
+    /**
+     * Runs the TLS handshake. The reader calls it once, before anything else.
+     *
+     * @throws SSLException if the handshake fails; the peer is sent an alert
+     */
     public SSLSession handshake() throws IOException {
         engine = engines.get();
         try {
@@ -72,9 +74,9 @@ public final class TlsChannel implements ByteChannel {
         boolean isFirst = arrived == NOTHING;
         if (result.getStatus() == Status.CLOSED || result.getStatus() == Status.BUFFER_UNDERFLOW && !receive()) {
             if (isFirst) {
-                throw new EOFException("it only looked whether somebody listens");
+                throw new EOFException("the peer closed the connection without sending anything, like a port probe");
             }
-            throw new SSLException("the client went away before it was agreed on how to encrypt");
+            throw new SSLException("the client disconnected during the TLS handshake");
         }
     }
 
@@ -84,7 +86,7 @@ public final class TlsChannel implements ByteChannel {
                 send(ONLY_ANSWERS, 0, 1);
             }
         } catch (IOException _) {
-            // It does not want to know.
+            // The peer has disconnected and needs no alert.
         }
     }
 
@@ -108,10 +110,10 @@ public final class TlsChannel implements ByteChannel {
     }
 
     /**
-     * Blocks until there is something.
+     * Blocks until data is available.
      *
-     * @param target with room for a whole record
-     * @return bytes decrypted; -1 if there will be no more
+     * @param target must have room for a whole TLS record
+     * @return the number of bytes decrypted; -1 at the end of the stream
      */
     private int decrypt(ByteBuffer target) throws IOException {
         while (true) {
@@ -123,7 +125,7 @@ public final class TlsChannel implements ByteChannel {
                 case CLOSED -> {
                     return -1;
                 }
-                case BUFFER_OVERFLOW -> throw new SSLException("a record does not fit into " + target.remaining() + " bytes");
+                case BUFFER_OVERFLOW -> throw new SSLException("a TLS record does not fit into " + target.remaining() + " bytes");
                 case BUFFER_UNDERFLOW -> {
                     if (!receive()) {
                         return -1;
@@ -134,7 +136,7 @@ public final class TlsChannel implements ByteChannel {
         }
     }
 
-    /** Either side may want new keys at any time. */
+    /** Handles post-handshake messages. Either side may request a key update at any time. */
     private void agree() throws IOException {
         while (true) {
             switch (engine.getHandshakeStatus()) {
@@ -164,7 +166,7 @@ public final class TlsChannel implements ByteChannel {
         return (int) send(new ByteBuffer[] {source}, 0, 1);
     }
 
-    /** All of them. */
+    /** Writes all buffers completely. */
     public long write(ByteBuffer[] sources, int offset, int length) throws IOException {
         return send(sources, offset, length);
     }

@@ -15,9 +15,10 @@ import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 
 /**
- * Where keys and certificates are: PEM files of ours ({@code ssl.certificate}, {@code ssl.key}, {@code ssl.ca}), or whatever Kafka's keys name.
+ * The files with keys and certificates: Millrace's PEM settings ({@code ssl.certificate}, {@code ssl.key},
+ * {@code ssl.ca}), or Kafka's key store and trust store settings.
  *
- * @param settings keys that begin with {@code ssl.}, as the user gives them; those without a value are left out
+ * @param settings the {@code ssl.*} settings; blank ones are dropped
  */
 public record TlsFiles(Map<String, String> settings) {
 
@@ -32,7 +33,7 @@ public record TlsFiles(Map<String, String> settings) {
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /** Whether the value of a configuration key, also of one listener's, is the path of one of these files. */
+    /** Whether a setting, or its per-listener override, is the path of one of these files. */
     public static boolean isFile(String key) {
         return FILES.stream().anyMatch(file -> key.equals(file) || key.endsWith("." + file));
     }
@@ -40,14 +41,14 @@ public record TlsFiles(Map<String, String> settings) {
     /**
      * Reads the PEM files.
      *
-     * @return what Kafka's classes make keys and trust of
-     * @throws IllegalStateException naming the key and the mend
+     * @return the settings from which Kafka's classes build the key store and the trust store
+     * @throws IllegalStateException if a setting is invalid; the message names it and the fix
      */
     Map<String, Object> read() {
         Map<String, Object> kafkas = new HashMap<>(settings);
         FILES.forEach(kafkas::remove);
         if (settings.containsKey(CERTIFICATE) != settings.containsKey(KEY)) {
-            throw new IllegalStateException(CERTIFICATE + " and " + KEY + " belong together, and only one is set; set the other one to its PEM file, too");
+            throw new IllegalStateException(CERTIFICATE + " and " + KEY + " belong together, but only one is set; set both to their PEM files");
         }
         if (settings.containsKey(CERTIFICATE)) {
             kafkas.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, PEM);
@@ -56,7 +57,7 @@ public record TlsFiles(Map<String, String> settings) {
         } else if (settings.containsKey(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)) {
             kafkas.put(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, file(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG).toString());
         } else if (!settings.containsKey(SslConfigs.SSL_KEYSTORE_KEY_CONFIG)) {
-            throw new IllegalStateException("there is no certificate for TLS; set " + CERTIFICATE + " and " + KEY + " to PEM files, or have 'millrace secure' make them");
+            throw new IllegalStateException("no TLS certificate is configured; set " + CERTIFICATE + " and " + KEY + " to PEM files, or create them with 'millrace secure'");
         }
         if (settings.containsKey(CA)) {
             kafkas.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, PEM);
@@ -79,25 +80,25 @@ public record TlsFiles(Map<String, String> settings) {
     private String key() {
         String key = text(KEY);
         if (key.contains("BEGIN RSA PRIVATE KEY") || key.contains("BEGIN EC PRIVATE KEY")) {
-            throw new IllegalStateException(KEY + "=" + settings.get(KEY) + " has the older form of a private key; convert it with: openssl pkcs8 -topk8 -nodes -in "
+            throw new IllegalStateException(KEY + "=" + settings.get(KEY) + " is not in PKCS#8 format; convert it with: openssl pkcs8 -topk8 -nodes -in "
                     + settings.get(KEY) + " -out node.key");
         }
         if (!key.contains("PRIVATE KEY-----")) {
-            throw new IllegalStateException(KEY + "=" + settings.get(KEY) + " has no private key in it; name the PEM file that belongs to " + CERTIFICATE);
+            throw new IllegalStateException(KEY + "=" + settings.get(KEY) + " contains no private key; use the PEM file with the key of " + CERTIFICATE);
         }
         return key;
     }
 
     private String text(String key) {
         try {
-            // A byte order mark before the first line is no part of it.
+            // Strip a byte order mark.
             String text = Files.readString(file(key)).replace("\uFEFF", "").replace("\r\n", "\n");
             if (!text.contains("-----BEGIN ")) {
-                throw new IllegalStateException(key + "=" + settings.get(key) + " is no PEM file; for key stores there are ssl.keystore.location and ssl.truststore.location");
+                throw new IllegalStateException(key + "=" + settings.get(key) + " is not a PEM file; for key stores use ssl.keystore.location and ssl.truststore.location");
             }
             return text;
         } catch (IOException unreadable) {
-            throw new IllegalStateException(key + "=" + settings.get(key) + " cannot be read: " + unreadable + "; give this user the right to read it", unreadable);
+            throw new IllegalStateException(key + "=" + settings.get(key) + " cannot be read: " + unreadable + "; give this user permission to read it", unreadable);
         }
     }
 
@@ -105,15 +106,15 @@ public record TlsFiles(Map<String, String> settings) {
         try {
             Path file = Path.of(settings.get(key)).toAbsolutePath();
             if (!Files.isRegularFile(file)) {
-                throw new IllegalStateException(key + "=" + settings.get(key) + ": there is no file " + file + "; correct the path");
+                throw new IllegalStateException(key + "=" + settings.get(key) + ": file " + file + " does not exist; correct the path");
             }
             return file;
         } catch (InvalidPathException wrong) {
-            throw new IllegalStateException(key + "=" + settings.get(key) + " is no path: " + wrong.getReason());
+            throw new IllegalStateException(key + "=" + settings.get(key) + " is not a valid path: " + wrong.getReason());
         }
     }
 
-    /** Changes when a file does. */
+    /** Returns a string that changes when one of the files does. */
     String state() {
         return FILES.stream().filter(settings::containsKey).flatMap(key -> {
             Path file = Path.of(settings.get(key));
@@ -125,7 +126,7 @@ public record TlsFiles(Map<String, String> settings) {
         }).collect(Collectors.joining("\n"));
     }
 
-    /** Whether clients cannot come in without a certificate. */
+    /** Whether clients must present a certificate. */
     public boolean requiresClients() {
         return "required".equals(settings.get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG));
     }

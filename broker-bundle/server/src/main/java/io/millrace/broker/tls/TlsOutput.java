@@ -6,9 +6,9 @@ import java.nio.channels.FileChannel;
 import org.apache.kafka.common.network.TransferableChannel;
 
 /**
- * An encrypted connection's sending half. What is in files is read first: nobody else can encrypt it.
+ * The sending half of a TLS connection. File data is read into memory to be encrypted, so there is no zero-copy.
  *
- * @param progress told after every write
+ * @param progress runs after every write
  */
 public record TlsOutput(TlsChannel channel, Runnable progress) implements TransferableChannel {
 
@@ -26,7 +26,7 @@ public record TlsOutput(TlsChannel channel, Runnable progress) implements Transf
         }
         ByteBuffer some = ByteBuffer.allocate((int) Math.min(count, CHUNK));
         if (file.read(some, position) <= 0) {
-            throw new IOException("the log's file ends at " + file.size() + ", before position " + position + " of a response being sent");
+            throw new IOException("the segment file ends at " + file.size() + ", before position " + position + " of a response being sent");
         }
         return write(some.flip());
     }

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the server's side of encrypted connections is made with. Its files are read again when they change: connections that come later have the new
- * certificate. Thread-safe.
+ * The server side of TLS. It reloads its files when they change, and later connections use the new certificate.
+ * Thread-safe.
  */
 public final class TlsServer {
 
@@ -33,8 +33,8 @@ public final class TlsServer {
     private static final long LOOK_AGAIN = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * @param expires of the certificate that expires first
-     * @param hosts   that the certificates are for
+     * @param expires the earliest expiry among the certificates
+     * @param hosts the subject alternative names of the certificates
      */
     private record Loaded(DefaultSslEngineFactory factory, Instant expires, List<String> hosts) {
     }
@@ -42,15 +42,15 @@ public final class TlsServer {
     private final TlsFiles files;
     private final SslPrincipalMapper names;
     private volatile Loaded loaded;
-    /** Why the files as they are now are not in use; null if they are. */
+    /** Why the current files are not in use; null if they are. */
     private volatile String rejection;
-    /** Both guarded by the monitor. */
+    /** Both guarded by {@code this}. */
     private String state;
     private long looked;
 
     /**
      * @param nameRules {@code ssl.principal.mapping.rules}
-     * @throws IllegalStateException if there are no keys to be had, naming the configuration key and the mend
+     * @throws IllegalStateException if the keys cannot be loaded; the message names the setting and the fix
      */
     public TlsServer(TlsFiles files, String nameRules) {
         this.files = files;
@@ -58,7 +58,7 @@ public final class TlsServer {
             this.names = SslPrincipalMapper.fromRules(nameRules.isBlank() ? "DEFAULT" : nameRules);
         } catch (RuntimeException wrong) {
             throw new IllegalStateException("ssl.principal.mapping.rules=" + nameRules + ": " + wrong.getMessage()
-                    + "; write rules such as RULE:^CN=([^,]+).*$/$1/ with commas between them, and DEFAULT", wrong);
+                    + "; use comma-separated rules such as RULE:^CN=([^,]+).*$/$1/ and DEFAULT", wrong);
         }
         this.state = files.state();
         this.looked = System.nanoTime();
@@ -90,7 +90,7 @@ public final class TlsServer {
             while (root.getCause() != null) {
                 root = root.getCause();
             }
-            throw new IllegalStateException("the keys for TLS cannot be used: " + root.getMessage() + "; check the files and passwords that the keys ssl.* name", unusable);
+            throw new IllegalStateException("the keys for TLS cannot be used: " + root.getMessage() + "; check the files and passwords in the ssl.* settings", unusable);
         }
     }
 
@@ -103,10 +103,10 @@ public final class TlsServer {
                     try {
                         loaded = replacement();
                         rejection = null;
-                        LOG.info("the keys for TLS changed; connections that come from now on get the certificate that expires at {}", loaded.expires);
+                        LOG.info("reloaded the keys for TLS; new connections use the certificate that expires at {}", loaded.expires);
                     } catch (IllegalStateException unusable) {
                         rejection = unusable.getMessage();
-                        LOG.error("{}; the former ones stay in use", unusable.getMessage());
+                        LOG.error("{}; the previous certificate stays in use", unusable.getMessage());
                     }
                 }
                 looked = System.nanoTime();
@@ -123,38 +123,38 @@ public final class TlsServer {
         return next;
     }
 
-    /** Why the files that changed last are not in use; empty if they are. */
+    /** Returns why the last changed files are not in use; empty if they are. */
     public Optional<String> rejection() {
         current();
         return Optional.ofNullable(rejection);
     }
 
-    /** For one connection. */
+    /** Creates the engine for one incoming connection. */
     public SSLEngine engine() {
         return current().factory.createServerSslEngine("", 0);
     }
 
-    /** For one on which this side begins: to another server with keys of this kind, whose certificate has to be for the host. */
+    /** Creates the engine for an outgoing connection to another node, whose certificate must be valid for the host. */
     public SSLEngine engineTo(String host, int port) {
         return current().factory.createClientSslEngine(host, port, "HTTPS");
     }
 
-    /** For servers that make their own connections. Another one after the files changed. */
+    /** Returns the context for servers that create their own connections. It is replaced when the files change. */
     public SSLContext context() {
         return current().factory.sslContext();
     }
 
-    /** When a certificate of this node expires. */
+    /** Returns the earliest expiry among this node's certificates. */
     public Instant expires() {
         return current().expires;
     }
 
-    /** Names and addresses that this node's certificates are for. */
+    /** Returns the host names and addresses in this node's certificates. */
     public List<String> hosts() {
         return current().hosts;
     }
 
-    /** Who the other side is by its certificate. */
+    /** Returns the peer's principal according to its certificate. */
     public KafkaPrincipal principal(SSLSession session) throws IOException {
         try {
             return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, names.getName(session.getPeerPrincipal().getName()));

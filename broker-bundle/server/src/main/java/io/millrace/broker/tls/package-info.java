@@ -1,2 +1,2 @@
-/** Encrypted connections: keys and certificates that are read again when they change, and channels that encrypt. */
+/** TLS: keys and certificates that are reloaded when they change, and encrypted channels. */
 package io.millrace.broker.tls;

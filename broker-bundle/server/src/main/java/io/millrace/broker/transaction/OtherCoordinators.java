@@ -28,11 +28,11 @@ import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Transactions whose coordinator is on another node than some of their partitions: what one has to ask the other, in Kafka's words. */
+/** Sends the inter-broker requests of transactions whose coordinator and partitions are on different nodes. */
 final class OtherCoordinators {
 
     private static final Logger LOG = LoggerFactory.getLogger(OtherCoordinators.class);
-    /** Those with what a coordinator and a partition's leader say to each other. */
+    /** The AddPartitionsToTxn versions that brokers use among themselves. */
     private static final short ADD_VERSION = 5;
     private static final short VERIFY_VERSION = 4;
 
@@ -45,7 +45,7 @@ final class OtherCoordinators {
     }
 
     /**
-     * Partitions that this node leads join a transaction, or must be part of it already.
+     * Adds partitions that this node leads to a transaction, or verifies that they are part of it.
      *
      * @param keeper the partition of the transaction's coordinator
      */
@@ -62,12 +62,16 @@ final class OtherCoordinators {
             Errors all = Errors.forCode(response.data().errorCode());
             return all == Errors.NONE ? response.errors().getOrDefault(id, Map.of()) : same(entering, all);
         } catch (IOException unanswered) {
-            LOG.debug("transaction of {}: node {} does not answer: {}", id, node, unanswered.toString());
+            LOG.debug("transaction {}: node {} does not respond: {}", id, node, unanswered.toString());
             return same(entering, Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }
 
-    /** Has another node write the markers of the partitions that it leads. @return what went wrong, by partition; NONE otherwise */
+    /**
+     * Sends WriteTxnMarkers to the node that leads the partitions.
+     *
+     * @return the error of each partition; NONE on success
+     */
     Map<TopicPartition, Errors> end(int node, Collection<TopicPartition> ended, long producerId, short producerEpoch, boolean commit, int coordinatorEpoch,
             int transactionVersion) {
         WritableTxnMarker marker = new WritableTxnMarker().setProducerId(producerId).setProducerEpoch(producerEpoch).setTransactionResult(commit)
@@ -79,7 +83,7 @@ final class OtherCoordinators {
                     new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData().setMarkers(List.of(marker))).build(ApiKeys.WRITE_TXN_MARKERS.latestVersion()));
             return response.errorsByProducerId().getOrDefault(producerId, same(ended, Errors.UNKNOWN_SERVER_ERROR));
         } catch (IOException unanswered) {
-            LOG.debug("node {} does not answer about the end of a transaction: {}", node, unanswered.toString());
+            LOG.debug("node {} does not respond to WriteTxnMarkers: {}", node, unanswered.toString());
             return same(ended, Errors.NETWORK_EXCEPTION);
         }
     }

@@ -16,8 +16,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ProduceResponse;
 
 /**
- * Batches for several partitions. What is refused for a reason that passes is tried again before anything else is served, so that sequences stay in order. What
- * fails after it was appended is not: nobody knows whether it is there.
+ * Appends batches to several partitions. A batch that is rejected with a retriable error is retried before any later
+ * request is served, so that sequence numbers stay in order. A failure after the append is not retried, because the
+ * batch may or may not be in the log.
  */
 final class Append implements Order<List<Appended>> {
 
@@ -29,12 +30,12 @@ final class Append implements Order<List<Appended>> {
     private final Runnable answered;
     private final CompletableFuture<List<Appended>> result = new CompletableFuture<>();
     private final List<Part> parts;
-    /** What the reply is about. */
+    /** The parts of the request in flight. */
     private List<Part> asked;
-    /** Null if all is answered. */
+    /** Null if no response is pending. */
     private Reply reply;
 
-    /** @param answered run before the result is told */
+    /** @param answered runs before the result completes */
     Append(WriterRequests requests, List<Batch> batches, long patienceNanos, Runnable answered) {
         this.requests = requests;
         this.patienceNanos = patienceNanos;

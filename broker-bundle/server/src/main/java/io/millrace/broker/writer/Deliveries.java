@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Batches on their way to the nodes that lead their partitions. Of each partition one is under way at a time: when its leader goes, or an answer is lost, it is sent
- * again with its sequence, and the next leader knows it if it was stored. So none is lost, comes twice or overtakes another one. Thread-safe.
+ * Sends batches to the leaders of their partitions, with one batch in flight per partition. If the leader changes or a
+ * response is lost, the batch is resent with the same sequence number, and the leader detects a duplicate. So no batch
+ * is lost, duplicated or reordered. Thread-safe.
  */
 final class Deliveries {
 
@@ -37,7 +38,7 @@ final class Deliveries {
 
     private final Nodes nodes;
     private final WriterRequests requests;
-    /** By partition; the first of each is under way. Guarded by the monitor. */
+    /** By partition; the head of each queue is in flight. Guarded by {@code this}. */
     private final Map<TopicPartition, Queue<Delivery>> queues = new HashMap<>();
     private volatile boolean closed;
 
@@ -60,7 +61,7 @@ final class Deliveries {
         send(first);
     }
 
-    /** One request for each node. Their threads end with them, and are never interrupted. */
+    /** Sends one request per node, each on its own thread, which is never interrupted. */
     private void send(Collection<Delivery> deliveries) {
         Map<Integer, List<Delivery>> byLeader = new HashMap<>();
         deliveries.forEach(delivery -> byLeader.computeIfAbsent(nodes.leader(delivery.partition()), _ -> new ArrayList<>()).add(delivery));
@@ -103,7 +104,7 @@ final class Deliveries {
         }
     }
 
-    /** Whether it may go well at another try, maybe with another leader. */
+    /** Whether a retry may succeed, possibly with another leader. */
     private boolean passes(Delivery delivery, Appended answer) {
         Errors error = Errors.forCode(answer.error());
         return error == Errors.UNKNOWN_TOPIC_OR_PARTITION ? nodes.exists(delivery.partition()) : error.exception() instanceof RetriableException;
@@ -130,10 +131,10 @@ final class Deliveries {
         try {
             return requests.appended(together.stream().map(Delivery::batch).toList(), (ProduceResponse) nodes.ask(leader, request));
         } catch (IOException unanswered) {
-            LOG.debug("{}: node {} does not answer: {}", requests.transactionalId(), leader, unanswered.toString());
+            LOG.debug("{}: node {} does not respond: {}", requests.transactionalId(), leader, unanswered.toString());
             return same(together, nodes.exists(together.getFirst().partition()) ? Errors.NETWORK_EXCEPTION : Errors.UNKNOWN_TOPIC_OR_PARTITION, unanswered.getMessage());
         } catch (InterruptedException | RuntimeException broken) {
-            LOG.error("{}: batches cannot be sent to node {}", requests.transactionalId(), leader, broken);
+            LOG.error("{}: cannot send batches to node {}", requests.transactionalId(), leader, broken);
             return same(together, Errors.UNKNOWN_SERVER_ERROR, broken.toString());
         }
     }
@@ -146,7 +147,7 @@ final class Deliveries {
         return new Appended(error.code(), message, -1, RecordBatch.NO_TIMESTAMP);
     }
 
-    /** Nothing is tried again. */
+    /** Stops all retries. */
     void close() {
         closed = true;
     }

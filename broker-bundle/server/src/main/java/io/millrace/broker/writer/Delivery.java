@@ -7,7 +7,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** A batch on its way to its partition's leader, whoever that is by then. */
+/** A batch that waits to be appended by its partition's current leader. */
 final class Delivery {
 
     private final Batch batch;
@@ -16,7 +16,7 @@ final class Delivery {
     private final FirstHeader header;
     private final CompletableFuture<Appended> answer = new CompletableFuture<>();
 
-    /** @param deadline until when it is tried again, as {@link System#nanoTime} counts */
+    /** @param deadline the end of retries, in {@link System#nanoTime} units */
     Delivery(Batch batch, long deadline) {
         this.batch = batch;
         this.partition = new TopicPartition(batch.topic(), batch.partition());
@@ -36,7 +36,7 @@ final class Delivery {
         return System.nanoTime() - deadline > 0;
     }
 
-    /** As it was before it was tried. */
+    /** Restores the batch before a retry. */
     void restore() {
         header.restore();
     }
@@ -46,7 +46,7 @@ final class Delivery {
     }
 
     void answered(Appended appended) {
-        // It was stored at an earlier try whose answer was lost, and so long ago that nobody knows where.
+        // An earlier attempt stored it but lost the response, and the leader no longer knows the offset.
         answer.complete(appended.error() == Errors.DUPLICATE_SEQUENCE_NUMBER.code() ? new Appended(Errors.NONE.code(), null, -1, RecordBatch.NO_TIMESTAMP) : appended);
     }
 }

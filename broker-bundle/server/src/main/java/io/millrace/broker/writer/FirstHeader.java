@@ -3,7 +3,9 @@ package io.millrace.broker.writer;
 import io.millrace.api.log.LogWriter.Batch;
 import java.nio.ByteBuffer;
 
-/** A batch's header before anybody tried to store it. The broker writes to the batch's own, maybe before it finds that it cannot. */
+/**
+ * A copy of a batch's header from before the first attempt. The broker overwrites the header, even if the append fails.
+ */
 record FirstHeader(ByteBuffer records, byte[] header) {
 
     private static final int BYTES = 61;
@@ -15,7 +17,7 @@ record FirstHeader(ByteBuffer records, byte[] header) {
         return new FirstHeader(records, header);
     }
 
-    /** Before another try. */
+    /** Restores the header before a retry. */
     void restore() {
         records.put(records.position(), header);
     }

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of this process's writers. A thread of its own serves what it is asked, as the reader of a connection does, and another one awaits the answers. Neither is
- * ever interrupted: the first writes to files of the log.
+ * An in-process writer on a single node. One thread serves its requests, like the reader of a connection, and another
+ * awaits the responses. Neither is ever interrupted, because the first writes to log files.
  */
 final class LocalWriter implements LogWriter {
 
@@ -35,18 +35,18 @@ final class LocalWriter implements LogWriter {
     private final BlockingQueue<Order<?>> asked = new LinkedBlockingQueue<>();
     private final BlockingQueue<Order<?>> served = new LinkedBlockingQueue<>();
     private final Set<Order<?>> unanswered = ConcurrentHashMap.newKeySet();
-    /** For bytes that are not answered yet. */
+    /** Limits the bytes in flight. */
     private final Semaphore room = new Semaphore(MOST_BYTES);
     private volatile boolean closed;
 
-    /** @param ended told when it is closed */
+    /** @param ended called when the writer is closed */
     LocalWriter(String transactionalId, LocalConnection connection, Function<String, Optional<Topic>> topics, Consumer<LogWriter> ended) {
         this.requests = new WriterRequests(transactionalId);
         this.connection = connection;
         this.topics = topics;
         this.ended = ended;
         Thread.ofVirtual().name("writer of " + transactionalId).start(this::serve);
-        Thread.ofVirtual().name("answers to " + transactionalId).start(this::answer);
+        Thread.ofVirtual().name("responses for " + transactionalId).start(this::answer);
     }
 
     @Override
@@ -72,7 +72,7 @@ final class LocalWriter implements LogWriter {
         }
         if (!room.tryAcquire(bytes, patience.toNanos(), TimeUnit.NANOSECONDS)) {
             return CompletableFuture.failedFuture(new RefusedWriteException(Errors.REQUEST_TIMED_OUT.code(), "batches of " + MOST_BYTES
-                    + " bytes have waited for " + patience.toMillis() + " ms to be stored"));
+                    + " bytes were not acknowledged within " + patience.toMillis() + " ms"));
         }
         int taken = bytes;
         return ask(new Append(requests, batches, patience.toNanos(), () -> room.release(taken)));
@@ -130,7 +130,7 @@ final class LocalWriter implements LogWriter {
     }
 
     private void fail(Order<?> order, RuntimeException broken) {
-        LOG.error("a writer of this process cannot be served", broken);
+        LOG.error("request of an in-process writer failed", broken);
         unanswered.remove(order);
         order.result().completeExceptionally(new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), broken.toString()));
     }
@@ -143,7 +143,7 @@ final class LocalWriter implements LogWriter {
     public void close() {
         closed = true;
         connection.close();
-        // Both threads look at it again.
+        // Wake both threads, so that they see the flag.
         asked.add(Order.NOTHING);
         served.add(Order.NOTHING);
         room.release(MOST_BYTES);

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
-/** The writers of this process. Close it before what serves them. Thread-safe. */
+/** The in-process writers. Must be closed before the handlers that serve them. Thread-safe. */
 public final class LocalWriters implements AutoCloseable {
 
     private final ClusterMetadata metadata;
@@ -33,9 +33,9 @@ public final class LocalWriters implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param endpoint     whose limits hold for them
-     * @param groups       tells the partition whose leader coordinates a group
-     * @param transactions likewise, of a transactional id
+     * @param endpoint the endpoint whose limits apply to the writers
+     * @param groups maps a group to the partition whose leader coordinates it
+     * @param transactions the same for a transactional ID
      */
     public LocalWriters(ClusterMetadata metadata, Endpoint endpoint, Handlers handlers, Quotas quotas, Callers callers, Brokers others,
             Function<String, TopicPartition> groups, Function<String, TopicPartition> transactions) {
@@ -62,13 +62,13 @@ public final class LocalWriters implements AutoCloseable {
     public Optional<LogWriter> writer(KafkaPrincipal principal, String clientId, String transactionalId) {
         boolean hasOthers = !metadata.image().nodes().isEmpty();
         if (hasOthers && quotas.inForce() != null) {
-            // Other nodes would hold this one to them instead of the client.
+            // Other nodes would apply the quotas to this node instead of the client.
             return Optional.empty();
         }
         Caller caller = callers.caller(principal, InetAddress.getLoopbackAddress());
         LocalConnection connection = new LocalConnection(endpoint, handlers, quotas, clientId, caller);
         LogWriter writer;
-        // The caller's may be a plugin's, and its threads run the broker's code.
+        // The caller's context class loader may be a plugin's, but the writer's threads run broker code.
         try (var _ = PluginScope.of(LocalWriters.class.getClassLoader())) {
             writer = hasOthers ? new SpreadWriter(transactionalId, new Nodes(metadata, others, connection, caller), keepers, this::topic, open::remove)
                     : new LocalWriter(transactionalId, connection, this::topic, open::remove);

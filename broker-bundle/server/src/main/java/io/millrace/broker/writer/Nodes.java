@@ -15,7 +15,9 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Whom a writer asks: this node without a socket, and others as one node asks another. Thread-safe. */
+/**
+ * Sends a writer's requests: to this node without a socket, to others over the inter-broker connection. Thread-safe.
+ */
 final class Nodes {
 
     private final ClusterMetadata metadata;
@@ -23,7 +25,7 @@ final class Nodes {
     private final LocalConnection here;
     private final Caller caller;
 
-    /** @param caller as whom the writer works, also where another node only sees that this one asks */
+    /** @param caller the writer's principal; other nodes see only this node as the sender */
     Nodes(ClusterMetadata metadata, Brokers others, LocalConnection here, Caller caller) {
         this.metadata = metadata;
         this.others = others;
@@ -31,7 +33,7 @@ final class Nodes {
         this.caller = caller;
     }
 
-    /** Who leads a partition; {@link PartitionState#NO_LEADER} if nobody does, or there is no such partition. */
+    /** Returns the leader; {@link PartitionState#NO_LEADER} if there is none or the partition does not exist. */
     int leader(TopicPartition partition) {
         return metadata.leaderNode(partition).orElse(PartitionState.NO_LEADER);
     }
@@ -45,9 +47,9 @@ final class Nodes {
     }
 
     /**
-     * Checks a right that another node will not ask for.
+     * Authorizes a request for another node, which will not check the writer's permissions itself.
      *
-     * @throws ApiException if the writer does not have it
+     * @throws ApiException if the operation is denied
      */
     void check(int node, AclOperation wish, ResourceType type, String resource, ApiKeys request) {
         if (node != self()) {
@@ -55,10 +57,14 @@ final class Nodes {
         }
     }
 
-    /** Blocks for the response. The thread must never be interrupted. @throws IOException if none came: then it is unknown whether the node did what was asked */
+    /**
+     * Blocks for the response. The thread must never be interrupted.
+     *
+     * @throws IOException if no response arrived; the node may or may not have executed the request
+     */
     AbstractResponse ask(int node, AbstractRequest request) throws IOException, InterruptedException {
         if (node == PartitionState.NO_LEADER) {
-            throw new IOException("nobody leads the partition");
+            throw new IOException("the partition has no leader");
         }
         if (node != self()) {
             return others.ask(node, request);

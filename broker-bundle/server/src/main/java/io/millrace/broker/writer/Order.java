@@ -4,10 +4,10 @@ import io.millrace.broker.network.LocalConnection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Something that a writer is asked to do. */
+/** An operation that is submitted to a writer. */
 interface Order<T> {
 
-    /** Has threads look whether there is more to do. */
+    /** A no-op that wakes the writer's threads. */
     Order<Void> NOTHING = new Order<>() {
         @Override
         public CompletableFuture<Void> result() {
@@ -25,9 +25,9 @@ interface Order<T> {
 
     CompletableFuture<T> result();
 
-    /** In the order in which it was asked. */
+    /** Sends the request. Called in submission order. */
     void serve(LocalConnection connection, BooleanSupplier closed) throws InterruptedException;
 
-    /** Blocks until it is done, and completes the result. In the same order. */
+    /** Blocks for the response and completes the result. Called in submission order. */
     void answer() throws InterruptedException;
 }

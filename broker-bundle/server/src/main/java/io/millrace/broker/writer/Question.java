@@ -9,7 +9,7 @@ import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
-/** One request with one answer. */
+/** An operation of one request and one response. */
 final class Question<T> implements Order<T> {
 
     private final AbstractRequest request;
@@ -17,7 +17,7 @@ final class Question<T> implements Order<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private Reply reply;
 
-    /** @param reading throws if it was refused */
+    /** @param reading parses the response, and throws if it is an error */
     Question(AbstractRequest request, Function<AbstractResponse, T> reading) {
         this.request = request;
         this.reading = reading;

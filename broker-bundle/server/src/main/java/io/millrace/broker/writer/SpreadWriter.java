@@ -21,12 +21,12 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** A writer of this process where other nodes may lead partitions and coordinate its transactions: it asks whoever does that at the moment. */
+/** An in-process writer in a multi-node cluster. It routes each request to the current leader or coordinator. */
 final class SpreadWriter implements LogWriter {
 
     private static final int MOST_BYTES = 8 << 20;
 
-    /** Where the coordinators' state is. */
+    /** Finds the partitions that hold the coordinators' state. */
     interface Keepers {
         /** The partition whose leader coordinates the group. */
         TopicPartition ofGroup(String group);
@@ -40,13 +40,13 @@ final class SpreadWriter implements LogWriter {
     private final Function<String, Optional<Topic>> topics;
     private final Consumer<LogWriter> ended;
     private final Deliveries deliveries;
-    /** Each tells somebody who waits for an answer that there will be none. */
+    /** One per pending result; each fails its result when the writer is closed. */
     private final Set<Runnable> refusals = ConcurrentHashMap.newKeySet();
-    /** For bytes that are not answered yet. */
+    /** Limits the bytes in flight. */
     private final Semaphore room = new Semaphore(MOST_BYTES);
     private volatile boolean closed;
 
-    /** @param ended told when it is closed */
+    /** @param ended called when the writer is closed */
     SpreadWriter(String transactionalId, Nodes nodes, Keepers keepers, Function<String, Optional<Topic>> topics, Consumer<LogWriter> ended) {
         this.requests = new WriterRequests(transactionalId);
         this.nodes = nodes;
@@ -87,7 +87,7 @@ final class SpreadWriter implements LogWriter {
         return nodes.leader(keepers.ofTransactions(requests.transactionalId()));
     }
 
-    /** That a request takes. */
+    /** A permission that a request needs. */
     private record Right(AclOperation wish, ResourceType type, String resource) {}
 
     private Right transactions() {
@@ -129,7 +129,7 @@ final class SpreadWriter implements LogWriter {
         int bytes = (int) Math.min(MOST_BYTES, batches.stream().mapToLong(batch -> batch.records().remaining()).sum());
         if (!room.tryAcquire(bytes, patience.toNanos(), TimeUnit.NANOSECONDS)) {
             return CompletableFuture.failedFuture(new RefusedWriteException(Errors.REQUEST_TIMED_OUT.code(), "batches of " + MOST_BYTES
-                    + " bytes have waited for " + patience.toMillis() + " ms to be stored"));
+                    + " bytes were not acknowledged within " + patience.toMillis() + " ms"));
         }
         long deadline = System.nanoTime() + patience.toNanos();
         List<Delivery> sent = batches.stream().map(batch -> new Delivery(batch, deadline)).toList();

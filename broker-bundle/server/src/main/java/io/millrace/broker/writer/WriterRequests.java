@@ -38,7 +38,10 @@ import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 
-/** What a writer asks, in Kafka's words: the versions are those of producers that add partitions by writing to them, and name topics. */
+/**
+ * Builds a writer's Kafka requests. The versions add partitions to a transaction implicitly (KIP-890) and identify
+ * topics by name.
+ */
 record WriterRequests(String transactionalId) {
 
     private static final short METADATA = 12;
@@ -67,7 +70,7 @@ record WriterRequests(String transactionalId) {
         });
     }
 
-    /** @param batches of different partitions */
+    /** @param batches at most one per partition */
     ProduceRequest append(List<Batch> batches) {
         ProduceRequestData request = new ProduceRequestData().setTransactionalId(transactionalId).setAcks(ALL).setTimeoutMs(TIMEOUT_MS);
         for (Batch batch : batches) {
@@ -81,7 +84,7 @@ record WriterRequests(String transactionalId) {
         return new ProduceRequest(request, PRODUCE);
     }
 
-    /** @return for each batch */
+    /** @return one result per batch */
     List<Appended> appended(List<Batch> batches, ProduceResponse response) {
         Map<String, Map<Integer, PartitionProduceResponse>> topics = new HashMap<>();
         for (TopicProduceResponse topic : response.data().responses()) {
