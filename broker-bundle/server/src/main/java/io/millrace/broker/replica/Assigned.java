@@ -8,9 +8,9 @@ import io.millrace.broker.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What the image says of a partition that a replica must know. Immutable.
+ * The part of the cluster image that a replica needs for its partition. Immutable.
  *
- * @param minIsr how many replicas must be in sync for a record to be acknowledged
+ * @param minIsr the effective {@code min.insync.replicas}
  */
 public record Assigned(Uuid topic, int index, PartitionState state, ClusterNodes nodes, int minIsr) {
 
@@ -19,7 +19,7 @@ public record Assigned(Uuid topic, int index, PartitionState state, ClusterNodes
         return new Assigned(topic.id(), index, state, image.nodes(), Replication.minIsr(image, topic, state.established()));
     }
 
-    /** Whether records can be acknowledged; if not, a producer that wants that is refused before anything is written. */
+    /** Whether the ISR is large enough for {@code acks=all}. If not, such a request is rejected before any write. */
     public boolean hasEnoughInSync() {
         return state.isr().size() >= minIsr;
     }

@@ -7,7 +7,7 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Those who wait in one leadership for its replicas to reach an offset. */
+/** Callbacks that wait, within one leader epoch, for the replicas to reach an offset. */
 final class CommitWaiters {
 
     private record Waiter(long offset, Consumer<Errors> then) {
@@ -23,7 +23,7 @@ final class CommitWaiters {
         return waiting.isEmpty();
     }
 
-    /** Takes out those who wait for an offset up to that one. */
+    /** Removes and returns the callbacks that wait for at most that offset. */
     List<Runnable> upTo(long committed) {
         if (waiting.isEmpty() || waiting.peek().offset > committed) {
             return List.of();
@@ -36,7 +36,7 @@ final class CommitWaiters {
         return told;
     }
 
-    /** Takes out all: what they wait for may be written by another leader, or may not. */
+    /** Removes and returns all callbacks, failing them. The next leader may or may not keep their records. */
     List<Runnable> all(Errors error) {
         List<Runnable> told = waiting.stream().<Runnable>map(waiter -> () -> waiter.then.accept(error)).toList();
         waiting.clear();

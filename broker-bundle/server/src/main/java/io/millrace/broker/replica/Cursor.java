@@ -1,15 +1,15 @@
 package io.millrace.broker.replica;
 
 /**
- * Where a follower is in one partition, and what its leader has told it. Immutable.
+ * A follower's position in one partition, and the state that the leader last sent it. Immutable.
  *
- * @param awaited       up to where it knows that somebody waits for records to be on stable storage
- * @param highWatermark that it was told at this position; 0 if none
- * @param start         of the leader's log, as it was told
+ * @param awaited the offset up to which the follower knows that a producer waits for stable storage
+ * @param highWatermark the high watermark that was sent at this position; 0 if none
+ * @param start the leader's log start offset as last sent
  */
 record Cursor(Report.Progress progress, long awaited, long highWatermark, long start) {
 
-    /** @param before null if it has not reported yet */
+    /** @param before null if the follower has not reported its progress yet */
     static Cursor of(Report.Progress reported, Cursor before) {
         if (before == null || before.position().leaderEpoch() != reported.position().leaderEpoch()) {
             return new Cursor(reported, 0, 0, 0);
@@ -25,18 +25,20 @@ record Cursor(Report.Progress progress, long awaited, long highWatermark, long s
         return new Cursor(progress, Math.max(awaited, answer.awaited()), answer.highWatermark(), answer.startOffset());
     }
 
-    /** Whether the answer is worth a message at once, though no records go with it. */
+    /** Whether the result must be sent at once, even without records. */
     boolean isUrgent(FetchAnswer answer) {
         return answer.diverging() != null || answer.awaited() > Math.max(awaited, progress.journaled()) || answer.startOffset() > position().offset()
                 || answer.startOffset() > Math.max(start, progress.start());
     }
 
-    /** Whether it is worth one now and then. A start that it could not heed is told again. */
+    /**
+     * Whether the result is worth a periodic update. A log start offset that the follower could not apply is resent.
+     */
     boolean isNews(FetchAnswer answer) {
         return answer.highWatermark() > highWatermark || answer.startOffset() > progress.start();
     }
 
-    /** Whether there is nothing left to tell until the leader's log changes. */
+    /** Whether there is nothing left to send until the leader's log changes. */
     boolean isSettled(FetchAnswer answer) {
         return highWatermark >= position().offset() && progress.start() >= answer.startOffset();
     }

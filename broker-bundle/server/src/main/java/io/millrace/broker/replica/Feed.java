@@ -25,17 +25,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends one follower what is new in the partitions that it follows here. One thread takes its reports, another one sends; there is one message under way at a
- * time, and while the follower takes it in, what is new adds up to the next one. Nothing is sent where nothing is new.
+ * The leader's side of replication to one follower: pushes new records of all partitions that it follows on this node.
+ * One thread reads acknowledgements and another sends. One request is in flight at a time, and new records accumulate
+ * for the next one. Nothing is sent while nothing changes.
  */
 final class Feed {
 
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
     private static final int MOST_BYTES = 8 * 1024 * 1024;
     private static final int MOST_BYTES_OF_ONE = 1024 * 1024;
-    /** The high watermark goes with the next records. Where none come it goes alone, but only so often: nobody waits for that. */
+    /**
+     * The high watermark is sent with the next records. Without records it is sent at this interval; no producer waits
+     * for it.
+     */
     private static final long TELLING_MILLIS = 500;
-    /** Then the throttle is asked again, for it may have been raised or lifted. */
+    /** The throttle is checked again after this time, because it may have been raised or removed. */
     private static final long LONGEST_THROTTLE_MILLIS = 1_000;
 
     private record Prepared(Supply supply, List<Records> records, int bytes) {
@@ -46,22 +50,22 @@ final class Feed {
     private final Function<PartitionId, Leadership> leaderships;
     private final ReplicationThrottle throttle;
     private final Leadership.News news = this::isNew;
-    /** Those that will be looked at again; each record that is appended meanwhile would have one more thread wait. */
+    /** Partitions with a scheduled throttle check. Without this set, each append would start another waiting thread. */
     private final Set<PartitionId> throttled = ConcurrentHashMap.newKeySet();
-    /** Where the follower has something to learn that is not urgent. Of the thread that sends, as the next three. */
+    /** Partitions with an update that is not urgent. Confined to the sender thread, as are the next three fields. */
     private final Set<PartitionId> untold = new HashSet<>();
-    /** From where records were sent last. */
+    /** The offset from which records were last sent. */
     private final Map<PartitionId, Long> sentFrom = new HashMap<>();
     private long toldAt = now();
     private boolean isTimeToTell;
-    /** Guarded by the monitor, as what follows. */
+    /** Guarded by {@code this}, as are the following fields. */
     private final Map<PartitionId, Cursor> cursors = new HashMap<>();
     private final Set<PartitionId> waiting = new LinkedHashSet<>();
     private long sent;
     private long taken;
     private boolean ended;
 
-    /** @param leaderships gives null where this node does not lead */
+    /** @param leaderships returns null for a partition that this node does not lead */
     Feed(Hello follower, PeerStream stream, Function<PartitionId, Leadership> leaderships, ReplicationThrottle throttle) {
         this.follower = follower;
         this.stream = stream;
@@ -69,9 +73,9 @@ final class Feed {
         this.throttle = throttle;
     }
 
-    /** Until the connection ends. */
+    /** Blocks until the connection closes. */
     void serve() throws IOException {
-        Thread.ofVirtual().name("records for node " + follower.node()).start(this::send);
+        Thread.ofVirtual().name("replica sender to node " + follower.node()).start(this::send);
         try {
             while (true) {
                 take(Report.read(stream.read()));
@@ -104,8 +108,9 @@ final class Feed {
     }
 
     /**
-     * Lets the leader know how far the follower is, if its log is a beginning of this one, and has the leader tell what is new from now on. To be called again
-     * before anything is sent: the leadership may have begun since the follower reported, and nobody would look at the partition again.
+     * Records the follower's progress if its log is a prefix of the leader's, and subscribes to the partition's
+     * appends. Must be called again before each send: this node may have become the leader after the follower's last
+     * acknowledgement, and the partition would otherwise never be checked again.
      */
     private void count(Leadership leadership, Report.Progress progress) {
         FetchPosition position = progress.position();
@@ -125,7 +130,7 @@ final class Feed {
 
     private static EpochEnd diverging(PartitionLog log, FetchPosition position) {
         if (position.lastEpoch() < 0) {
-            // An empty log that starts behind this one's end, as after an unclean election.
+            // An empty log that starts after the leader's log end offset, as after an unclean leader election.
             return position.offset() > log.endOffset() ? new EpochEnd(log.leaderEpoch(), log.endOffset()) : null;
         }
         PartitionLog.EpochEnd end = log.endOfEpoch(position.lastEpoch());
@@ -155,20 +160,24 @@ final class Feed {
                 });
             }
         } catch (IOException gone) {
-            LOG.debug("node {} gets no records any more: {}", follower.node(), gone.toString());
+            LOG.debug("replication to node {} stopped: {}", follower.node(), gone.toString());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            LOG.error("node {} gets no records on this connection any more", follower.node(), broken);
+            LOG.error("replication to node {} failed, closing the connection", follower.node(), broken);
         } finally {
             stream.close();
         }
     }
 
-    /** Blocks until there is something new and the message before is taken in. @return null at the end */
+    /**
+     * Blocks until there is something to send and the previous request is acknowledged.
+     *
+     * @return null once the connection has closed
+     */
     private synchronized Map<PartitionId, Cursor> next() throws InterruptedException {
         while (!ended && (taken < sent || !isAnyWaiting())) {
-            // A wait with a time costs a timer. While a message is under way, its report ends the wait.
+            // A timed wait costs a timer. While a request is in flight, its acknowledgement ends the wait.
             wait(untold.isEmpty() || taken < sent ? 0 : TELLING_MILLIS);
         }
         if (ended) {
@@ -199,7 +208,7 @@ final class Feed {
         for (Iterator<Map.Entry<PartitionId, Cursor>> left = asked.entrySet().iterator(); left.hasNext(); ) {
             Map.Entry<PartitionId, Cursor> entry = left.next();
             if (bytes >= MOST_BYTES) {
-                // The others come first next time.
+                // The remaining partitions go first in the next request.
                 isNew(entry.getKey());
                 continue;
             }
@@ -224,7 +233,7 @@ final class Feed {
                 FetchAnswer answer = leadership.answer(diverging);
                 boolean hasRecords = diverging == null && records.sizeInBytes() > 0;
                 boolean hasNews = hasRecords || cursor.isUrgent(answer) || isTimeToTell && cursor.isNews(answer);
-                // What is sent is answered by a report, and then looked at again.
+                // A partition that is sent is checked again when its acknowledgement arrives.
                 if (!hasNews && !cursor.isSettled(answer)) {
                     untold.add(entry.getKey());
                 }
@@ -239,13 +248,16 @@ final class Feed {
                     }
                 }
             } catch (ApiException offline) {
-                LOG.warn("{}: node {} gets no records: {}", leadership.log().topicPartition(), follower.node(), offline.getMessage());
+                LOG.warn("{}: cannot replicate to node {}: {}", leadership.log().topicPartition(), follower.node(), offline.getMessage());
             }
         }
         return new Prepared(new Supply(sent + 1, parts), all, bytes);
     }
 
-    /** A follower that asks for the same records again may have found a wrong CRC in them, which this node checks only once after a start. */
+    /**
+     * A follower that requests the same offset again may have found a bad CRC. The leader otherwise checks each CRC
+     * only once after a start.
+     */
     private void verifyIfRefused(PartitionId partition, PartitionLog log, long offset) {
         Long before = sentFrom.put(partition, offset);
         if (before != null && before == offset) {
@@ -280,8 +292,8 @@ final class Feed {
         for (int written = 0; written < size; ) {
             int more = records.writeTo(channel, written, size - written);
             if (more <= 0) {
-                // The file was cut meanwhile; the follower would take what comes next for records.
-                throw new IOException("records that were to be sent are gone");
+                // The segment was truncated meanwhile. The follower would misread the following bytes as records.
+                throw new IOException("the segment was truncated while its records were being sent");
             }
             written += more;
         }

@@ -1,12 +1,13 @@
 package io.millrace.broker.replica;
 
 /**
- * What a leader answered to a follower's fetch, but for the records.
+ * The leader's result for one partition of a follower, without the records.
  *
- * @param startOffset   of the leader's log
- * @param highWatermark of the partition
- * @param awaited       up to where somebody waits for records to be on stable storage
- * @param diverging     what both logs may have in common at most; null if the follower's is a beginning of the leader's
+ * @param startOffset the leader's log start offset
+ * @param highWatermark the partition's high watermark
+ * @param awaited the offset up to which a producer waits for stable storage
+ * @param diverging the diverging epoch, to which the follower must truncate; null if its log is a prefix of the
+ *     leader's
  */
 public record FetchAnswer(long startOffset, long highWatermark, long awaited, EpochEnd diverging) {
 }

@@ -1,11 +1,11 @@
 package io.millrace.broker.replica;
 
 /**
- * From where a follower fetches.
+ * The position from which a follower fetches.
  *
- * @param leaderEpoch in which it follows; the leader refuses any other
- * @param offset      the end of its log
- * @param lastEpoch   of its log, by which the leader sees whether it has the same records
+ * @param leaderEpoch the current leader epoch; the leader rejects any other (fencing)
+ * @param offset the follower's log end offset
+ * @param lastEpoch the last leader epoch in the follower's log, by which the leader detects divergence
  */
 public record FetchPosition(int leaderEpoch, long offset, int lastEpoch) {
 }

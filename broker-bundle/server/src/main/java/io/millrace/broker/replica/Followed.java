@@ -9,7 +9,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A partition that this node follows, in one epoch of its leader. One thread at a time takes in what the leader sends. */
+/** A follower replica on this node, for one leader epoch. One thread at a time applies what the leader sends. */
 final class Followed {
 
     private static final Logger LOG = LoggerFactory.getLogger(Followed.class);
@@ -31,7 +31,10 @@ final class Followed {
         this.highWatermark = highWatermark;
     }
 
-    /** Whether the log has to be copied from the start if the leader has compacted what follows it; see {@link MissedTombstones}. */
+    /**
+     * Sets whether the log must be copied from the start if the leader has compacted the next records; see
+     * {@link MissedTombstones}.
+     */
     void mayMissTombstones(boolean may) {
         mayMissTombstones = may;
     }
@@ -48,21 +51,22 @@ final class Followed {
         return leaderEpoch;
     }
 
-    /** As this node knows it. */
+    /** Returns the high watermark as this node knows it. */
     long highWatermark() {
         return highWatermark;
     }
 
     Report.Progress progress() {
-        // In this order: what is appended between the two is not told to be stored.
+        // Read in this order, so that records appended in between are not reported as stored.
         long stored = log.storedOffset();
         return new Report.Progress(id, state.position(seen), stored, log.startOffset());
     }
 
     /**
-     * Takes in what the leader answered. Blocks for the disk only where the log has to be cut.
+     * Applies the leader's result: appends or truncates, and advances the high watermark. Blocks on the disk only to
+     * truncate.
      *
-     * @return whether somebody waits for what was appended to be on stable storage
+     * @return whether a producer waits for the appended records to reach stable storage
      */
     boolean take(Supply.Part part, ByteBuffer records) {
         FetchAnswer answer = part.answer();
@@ -88,7 +92,7 @@ final class Followed {
             highWatermark = state.highWatermark();
             log.follow(highWatermark);
         }
-        // After that, since only what is committed can be removed.
+        // This comes last, because only records below the high watermark can be deleted.
         removeBefore(start);
         return awaited;
     }
@@ -96,7 +100,7 @@ final class Followed {
     private void requireTombstones(MemoryRecords next) {
         if (mayMissTombstones && MissedTombstones.skipOffsets(next, log.endOffset())) {
             log.replica().markDamaged(log.startOffset());
-            throw new KafkaException("its log is older than delete.retention.ms and the leader has compacted what follows it, so it is copied from the start");
+            throw new KafkaException("this replica is older than delete.retention.ms and the leader has compacted the records after it, so it is copied again from the start");
         }
     }
 

@@ -1,11 +1,12 @@
 package io.millrace.broker.replica;
 
 /**
- * What a follower says with a fetch that its leader found to be of the same history.
+ * The progress of a follower whose log the leader has found not to diverge.
  *
- * @param nodeEpoch of the follower's registration (KIP-903)
- * @param appended  offset behind the last record it has, from which it fetches
- * @param journaled offset behind the last record it has on stable storage; with {@code write.caching} the same
+ * @param nodeEpoch the epoch of the follower's registration (KIP-903)
+ * @param appended the follower's log end offset, from which it fetches
+ * @param journaled the offset after its last record on stable storage; equals {@code appended} with
+ *     {@code write.caching}
  */
 public record FollowerFetch(int replica, long nodeEpoch, long appended, long journaled) {
 }

@@ -1,20 +1,20 @@
 package io.millrace.broker.replica;
 
 /**
- * How far a leader knows one follower to be. Immutable.
+ * The leader's view of one follower's progress. Immutable.
  *
- * @param nodeEpoch  of the registration it fetched with last
- * @param caughtUpAt when it last had all that the leader had then, and on stable storage what somebody waited for
- * @param goal       what it must reach to have been caught up later than that
+ * @param nodeEpoch the registration epoch of its last fetch
+ * @param caughtUpAt when it last had all of the leader's records, with the awaited ones on stable storage
+ * @param goal what it must reach for {@code caughtUpAt} to advance
  */
 record FollowerProgress(long nodeEpoch, long appended, long journaled, long caughtUpAt, Goal goal) {
 
     static final long NEVER = Long.MIN_VALUE / 2;
 
     /**
-     * How far the leader was at some time.
+     * The leader's position at some time.
      *
-     * @param awaited offset behind the last record whose producer waits for stable storage
+     * @param awaited the offset after the last record whose producer waits for stable storage
      */
     record Goal(long at, long appended, long awaited) {
 
@@ -23,19 +23,19 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
         }
     }
 
-    /** Before it has fetched. Who is in sync counts as caught up, so that it has time to come. */
+    /** The progress before the first fetch. An ISR member counts as caught up, so that it has time to connect. */
     static FollowerProgress unknown(long nodeEpoch, boolean inSync, Goal now) {
         return new FollowerProgress(nodeEpoch, 0, 0, inSync ? now.at : NEVER, now);
     }
 
-    /** @param now how far the leader is */
+    /** @param now the leader's current position */
     FollowerProgress with(FollowerFetch fetch, Goal now) {
         if (fetch.nodeEpoch() < nodeEpoch) {
-            // Of a process that is no more; the one that there is may have less.
+            // A stale fetch from an earlier process. The current process may have fewer records.
             return this;
         }
         boolean same = fetch.nodeEpoch() == nodeEpoch;
-        // Fetches that overtook each other: within one leadership a follower only goes on.
+        // Fetches may be reordered. Within one leader epoch a follower only advances.
         long furthest = same ? Math.max(appended, fetch.appended()) : fetch.appended();
         long stable = same ? Math.max(journaled, fetch.journaled()) : fetch.journaled();
         if (now.isReached(furthest, stable)) {
@@ -46,7 +46,7 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
         return new FollowerProgress(fetch.nodeEpoch(), furthest, stable, reached ? Math.max(before, goal.at) : before, reached || !same ? now : goal);
     }
 
-    /** Whether it has what the leader has, or had it not long ago. */
+    /** Whether the follower has all of the leader's records, or had them within the lag limit. */
     boolean isCaughtUp(Goal now, long lagLimit) {
         return now.isReached(appended, journaled) || now.at - caughtUpAt <= lagLimit;
     }

@@ -3,8 +3,9 @@ package io.millrace.broker.replica;
 import java.util.OptionalLong;
 
 /**
- * One partition while this node follows one leader. Its log becomes equal to the leader's: it is cut where the epochs tell that the two part, never at the
- * high watermark, behind which there may be acknowledged records (KIP-101). Has no thread, no clock and no files: one thread at a time calls it.
+ * The follower's state of one partition in one leader epoch. The log is truncated where the leader epochs diverge,
+ * never to the high watermark, above which there may be acknowledged records (KIP-101). Has no threads, clocks or
+ * files. Confined to one thread at a time.
  */
 public final class FollowerState {
 
@@ -12,20 +13,20 @@ public final class FollowerState {
     private long highWatermark;
     private boolean equal;
 
-    /** @param highWatermark as this node knew it until now */
+    /** @param highWatermark the last high watermark that this node knew */
     public FollowerState(int leaderEpoch, long highWatermark) {
         this.leaderEpoch = leaderEpoch;
         this.highWatermark = highWatermark;
     }
 
-    /** Up to where the log is known to be committed. */
+    /** Returns the offset up to which the log is known to be committed. */
     public long highWatermark() {
         return highWatermark;
     }
 
     /**
-     * Up to where consumers may read here; empty before the leader has told that this log is a beginning of its own: after a power loss even records that
-     * were read may have been replaced.
+     * Returns the offset up to which consumers may read this replica. Empty until the leader has confirmed that this
+     * log is a prefix of its own: after a power loss, even records that were read may have been replaced.
      */
     public OptionalLong readable() {
         return equal ? OptionalLong.of(highWatermark) : OptionalLong.empty();
@@ -36,8 +37,10 @@ public final class FollowerState {
     }
 
     /**
-     * @param asked the position that the answer is for
-     * @param log   as it is now
+     * Decides what to do with the log for a result from the leader.
+     *
+     * @param asked the position that the result is for
+     * @param log the log in its current state
      */
     public FollowerStep answered(FetchPosition asked, FetchAnswer answer, ReplicaLog log) {
         if (!asked.equals(position(log))) {
@@ -52,14 +55,22 @@ public final class FollowerState {
         return new FollowerStep.Append(answer.startOffset(), answer.awaited() > log.journaledEnd());
     }
 
-    /** To be called when a step is done. @param answer the one that led to it */
+    /**
+     * Must be called when a step is done.
+     *
+     * @param answer the result that led to the step
+     */
     public void done(FetchAnswer answer, ReplicaLog log) {
-        // After one cut the logs may still part earlier: only an answer without another one tells that what is here is the leader's.
+        // After one truncation the logs may still diverge earlier. Only a result without a diverging epoch confirms a
+        // match.
         equal |= answer.diverging() == null;
         highWatermark = Math.min(equal ? Math.max(highWatermark, answer.highWatermark()) : highWatermark, log.endOffset());
     }
 
-    /** The leader's end of an epoch this log may not have: the next answer leads further back, until both have it. It may be before this log's start. */
+    /**
+     * Returns the offset to truncate to, which may be below the log start offset. If this log lacks the leader's epoch,
+     * the next result goes further back, until both logs have the epoch.
+     */
     private static long common(EpochEnd leaders, ReplicaLog log) {
         EpochEnd own = log.endOfEpoch(leaders.epoch());
         return Math.min(own.epoch() < 0 ? log.endOffset() : own.offset(), leaders.offset());

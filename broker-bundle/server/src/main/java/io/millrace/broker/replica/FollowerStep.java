@@ -1,25 +1,28 @@
 package io.millrace.broker.replica;
 
-/** What a follower has to do with its log after an answer. */
+/** The action that a follower applies to its log after a result from the leader. */
 public sealed interface FollowerStep {
 
-    /** The answer is to another question than the log would ask by now: fetch again. */
+    /** The result is for an outdated position. Fetch again. */
     record Ignore() implements FollowerStep {
     }
 
     /**
-     * Append the records, if there are any, and remove what is before the leader's start.
+     * Append the records, if any, and delete those before the leader's log start offset.
      *
-     * @param journal whether somebody waits until they are on stable storage
+     * @param journal whether a producer waits for them to reach stable storage
      */
     record Append(long startOffset, boolean journal) implements FollowerStep {
     }
 
-    /** Remove the records from that offset on, and whatever is known of epochs that began there or later, even if there are no records: then fetch again. */
+    /**
+     * Truncate the log to that offset, and drop leader epochs that start at or after it, even empty ones. Then fetch
+     * again.
+     */
     record Cut(long offset) implements FollowerStep {
     }
 
-    /** Remove everything and begin at that offset: what is between is gone everywhere. */
+    /** Truncate the log fully and restart it at that offset. No replica has the records in between. */
     record BeginAt(long offset) implements FollowerStep {
     }
 }

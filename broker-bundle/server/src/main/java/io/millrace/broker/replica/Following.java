@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All partitions that this node follows and one other node leads. One thread takes in what the leader sends, another one reports how far this node is: when
- * records are appended, and again when they are on stable storage. Thread-safe.
+ * The follower's side of replication from one leader, for all partitions that it leads. One thread applies what the
+ * leader sends. Another acknowledges progress: after an append, and again when the records are on stable storage.
+ * Thread-safe.
  */
 final class Following implements AutoCloseable {
 
@@ -29,9 +30,9 @@ final class Following implements AutoCloseable {
 
     private final int leader;
     private final Replicas.Caller caller;
-    /** Those that could not take in what came last; of the thread that does. */
+    /** Partitions that failed to apply the last request. Confined to the receiver thread. */
     private final Set<PartitionId> troubled = new HashSet<>();
-    /** Guarded by the monitor, as what follows. */
+    /** Guarded by {@code this}, as are the following fields. */
     private final Map<PartitionId, Followed> followed = new HashMap<>();
     private final Map<PartitionId, Runnable> listeners = new HashMap<>();
     private final Set<PartitionId> toReport = new LinkedHashSet<>();
@@ -44,8 +45,8 @@ final class Following implements AutoCloseable {
     Following(int leader, Replicas.Caller caller) {
         this.leader = leader;
         this.caller = caller;
-        Thread.ofVirtual().name("records of node " + leader).start(this::receive);
-        Thread.ofVirtual().name("reports to node " + leader).start(this::report);
+        Thread.ofVirtual().name("replica receiver from node " + leader).start(this::receive);
+        Thread.ofVirtual().name("replica acks to node " + leader).start(this::report);
     }
 
     synchronized void add(Followed partition) {
@@ -59,7 +60,7 @@ final class Following implements AutoCloseable {
         toReport(partition.id());
     }
 
-    /** Returns when nothing is taken in for it any more. */
+    /** Returns once nothing more is being applied to the partition. */
     void remove(Followed partition) {
         synchronized (this) {
             followed.remove(partition.id(), partition);
@@ -67,7 +68,7 @@ final class Following implements AutoCloseable {
             toReport(partition.id());
         }
         synchronized (partition) {
-            LOG.trace("{} is followed no more", partition.log().topicPartition());
+            LOG.trace("{}: stopped following", partition.log().topicPartition());
         }
     }
 
@@ -89,10 +90,10 @@ final class Following implements AutoCloseable {
                     take(connected.read(supplies));
                 }
             } catch (IOException gone) {
-                LOG.debug("node {} sends no records: {}", leader, gone.toString());
+                LOG.debug("replication from leader {} disconnected: {}", leader, gone.toString());
                 pause();
             } catch (RuntimeException broken) {
-                LOG.error("what node {} sends cannot be taken in", leader, broken);
+                LOG.error("replication from leader {} failed, reconnecting", leader, broken);
                 pause();
             }
         }
@@ -137,7 +138,7 @@ final class Following implements AutoCloseable {
                 continue;
             }
             if (part.answer() == null) {
-                // One of both nodes has not heard of the latest leader yet.
+                // One of the two nodes does not know the current leader epoch yet.
                 later(part.partition(), RETRY_MILLIS);
                 continue;
             }
@@ -149,12 +150,12 @@ final class Following implements AutoCloseable {
                 troubled.remove(part.partition());
             } catch (KafkaException refused) {
                 if (troubled.add(part.partition())) {
-                    LOG.warn("{}: cannot follow node {} now, and tries on: {}", partition.log().topicPartition(), leader, refused.getMessage());
+                    LOG.warn("{}: cannot replicate from leader {}, will retry: {}", partition.log().topicPartition(), leader, refused.getMessage());
                 }
                 later(part.partition(), AFTER_TROUBLE_MILLIS);
             }
         }
-        // One write to the disk serves all of them.
+        // One disk write covers all of them.
         awaited.forEach(partition -> partition.log().requestDurable());
         synchronized (this) {
             taken = supply.number();
@@ -165,7 +166,7 @@ final class Following implements AutoCloseable {
 
     private boolean take(Followed partition, Supply.Part part, ByteBuffer records) {
         synchronized (partition) {
-            // It may be led here by now.
+            // This node may have become the leader meanwhile.
             return find(part.partition()) == partition && partition.take(part, records);
         }
     }
@@ -224,7 +225,7 @@ final class Following implements AutoCloseable {
                 }
             }
         } catch (IOException gone) {
-            // Whoever reads there connects anew, and all is reported again.
+            // The receiver thread reconnects, and then all partitions are acknowledged again.
             to.close();
             synchronized (this) {
                 if (stream == to) {

@@ -21,7 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks all leaderships of this node now and then whether others should be in sync, and has the cluster agree on what they wish, all at once. */
+/**
+ * Periodically checks every partition that this node leads for an ISR shrink or an ISR expansion, and commits all
+ * changes to the metadata quorum in one batch. Also gives up leadership of partitions whose disk accepts no writes.
+ */
 final class IsrWishes implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(IsrWishes.class);
@@ -36,7 +39,7 @@ final class IsrWishes implements AutoCloseable {
         this.self = self;
         this.images = images;
         this.leaderships = leaderships;
-        Thread.ofVirtual().name("in-sync replicas").start(this::work);
+        Thread.ofVirtual().name("ISR updater").start(this::work);
     }
 
     private void work() {
@@ -45,7 +48,7 @@ final class IsrWishes implements AutoCloseable {
                 try {
                     look();
                 } catch (RuntimeException failed) {
-                    LOG.error("it was not looked which replicas are in sync: {}", failed.getMessage(), failed);
+                    LOG.error("ISR check failed, will retry: {}", failed.getMessage(), failed);
                 }
             }
         } catch (InterruptedException stopped) {
@@ -69,10 +72,10 @@ final class IsrWishes implements AutoCloseable {
         try {
             if (!records.isEmpty()) {
                 images.commit(now, records);
-                LOG.warn("{}: the disk of this node takes no records; another node leads it", leadership.log().topicPartition());
+                LOG.warn("{}: this node's disk accepts no writes; leadership moved to another node", leadership.log().topicPartition());
             }
         } catch (ImageChangedException | KafkaException later) {
-            LOG.debug("{} is handed over later: {}", leadership.log().topicPartition(), later.toString());
+            LOG.debug("{}: cannot move leadership now, will retry: {}", leadership.log().topicPartition(), later.toString());
         }
     }
 
@@ -94,7 +97,7 @@ final class IsrWishes implements AutoCloseable {
             } catch (ImageChangedException again) {
                 LOG.trace("{}", again.getMessage());
             } catch (KafkaException unknown) {
-                LOG.warn("it is unknown whether the wished replicas are in sync: {}", unknown.getMessage());
+                LOG.warn("ISR change for {} partitions was not confirmed by the metadata quorum: {}", wishes.size(), unknown.getMessage());
                 wishes.forEach(wish -> answers.put(wish, Errors.REQUEST_TIMED_OUT));
                 return answers;
             }

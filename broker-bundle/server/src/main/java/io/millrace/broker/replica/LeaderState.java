@@ -16,11 +16,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * One partition while this node leads it in one epoch: which records are committed, who is in sync, who waits. Has no thread and no clock: one thread at
- * a time calls it, with the time in milliseconds from any beginning.
+ * The leader's state of one partition in one leader epoch: the high watermark, the ISR, and waiting producers. Has no
+ * threads or clocks. Confined to one thread at a time, which passes the time in milliseconds from any origin.
  *
- * <p>A record is <em>committed</em>, and its producer answered, when every replica that is or may be in sync has it on stable storage. Consumers
- * read up to the <em>high watermark</em>: so far, and beyond it what all of them have, as long as nobody waits for any of it to be stored.
+ * <p>A record is <em>committed</em>, and acknowledged to its producer, when every replica that is or may be in the ISR
+ * has it on stable storage. Consumers read up to the <em>high watermark</em>. It covers the committed records. It also
+ * covers the records that all those replicas have appended, as long as no producer waits for stable storage.
  */
 public final class LeaderState {
 
@@ -28,13 +29,19 @@ public final class LeaderState {
     private final long lagLimit;
     private final long epochStart;
     private final Map<Integer, FollowerProgress> followers = new HashMap<>();
-    /** What nodes said that are no replicas yet: they may know it earlier than this one, and say it once only if nothing is written. */
+    /**
+     * Fetches from nodes that are not replicas yet. They may learn of their assignment first, and report only once if
+     * nothing is written.
+     */
     private final Map<Integer, FollowerFetch> early = new HashMap<>();
     private final CommitWaiters waiters = new CommitWaiters();
-    /** Where the followers' logs begin, and who waits for that to be later. */
+    /** The followers' log start offsets, and the DeleteRecords requests that wait for them to advance. */
     private final Map<Integer, Long> starts = new HashMap<>();
     private final CommitWaiters deletions = new CommitWaiters();
-    /** Everybody this leader asked for since the partition epoch it knows: any of the wishes may have been granted, even one that was refused before. */
+    /**
+     * All replicas that were proposed for the ISR in the current partition epoch (Kafka's maximal ISR). Any of the
+     * proposals may have been committed, even one that was rejected before.
+     */
     private final Set<Integer> wished = new HashSet<>();
     private Assigned assigned;
     private long appended;
@@ -46,10 +53,10 @@ public final class LeaderState {
     private boolean ended;
 
     /**
-     * @param appended      end of this node's log
-     * @param journaled     how much of it is on stable storage
-     * @param highWatermark as this node knew it until now; never above the true one
-     * @param lagLimit      {@code replica.lag.time.max.ms}
+     * @param appended the log end offset
+     * @param journaled the offset up to which the log is on stable storage
+     * @param highWatermark the last high watermark that this node knew; never above the true one
+     * @param lagLimit {@code replica.lag.time.max.ms}
      */
     public LeaderState(int self, Assigned assigned, long appended, long journaled, long highWatermark, long lagLimit, long now) {
         this.self = self;
@@ -58,7 +65,7 @@ public final class LeaderState {
         this.appended = appended;
         this.journaled = journaled;
         this.epochStart = appended;
-        // Somebody may have been waiting for any of these records, and ask again.
+        // A producer may have been waiting for any of these records, and may retry.
         this.awaited = appended;
         this.highWatermark = Math.min(highWatermark, appended);
         for (int replica : assigned.state().replicas()) {
@@ -72,7 +79,7 @@ public final class LeaderState {
         return assigned.state().leaderEpoch();
     }
 
-    /** Whether records can be acknowledged, which is to be asked before they are written. */
+    /** Whether the ISR is large enough for {@code acks=all}. Must be checked before records are written. */
     public boolean canAcknowledge() {
         return assigned.hasEnoughInSync();
     }
@@ -81,7 +88,7 @@ public final class LeaderState {
         return assigned.state().presumedComplete().size() > 1;
     }
 
-    /** The image has changed, in the same leader epoch. */
+    /** Applies a metadata change within the same leader epoch. */
     public void follow(Assigned next, long now) {
         if (next.state().partitionEpoch() > assigned.state().partitionEpoch()) {
             wished.clear();
@@ -100,10 +107,10 @@ public final class LeaderState {
     }
 
     /**
-     * This node has appended records.
+     * Records an append on the leader.
      *
-     * @param end      of the log
-     * @param isWaited whether the producer waits until they are committed; they are not read before
+     * @param end the new log end offset
+     * @param isWaited whether the producer waits for the commit; consumers then do not see the records before it
      */
     public void appended(long end, boolean isWaited, long now) {
         appended = end;
@@ -113,13 +120,13 @@ public final class LeaderState {
         advance(now);
     }
 
-    /** This node has everything before that offset on stable storage. */
+    /** Records that the leader has everything before that offset on stable storage. */
     public void journaled(long end, long now) {
         journaled = Math.max(journaled, end);
         advance(now);
     }
 
-    /** A follower has so much. */
+    /** Records a follower's progress. */
     public void fetched(FollowerFetch fetch, long now) {
         if (followers.computeIfPresent(fetch.replica(), (_, progress) -> progress.with(fetch, here(now))) == null) {
             early.put(fetch.replica(), fetch);
@@ -127,45 +134,51 @@ public final class LeaderState {
         advance(now);
     }
 
-    /** A follower has no records before that offset. */
+    /** Records a follower's log start offset. */
     public void starts(int replica, long offset) {
         starts.put(replica, offset);
     }
 
-    /** Up to where every record is on stable storage wherever it has to be. */
+    /** Returns the offset up to which all required replicas have the records on stable storage. */
     public long committed() {
         return committed;
     }
 
-    /** Up to where consumers read. */
+    /** Returns the high watermark, up to which consumers read. */
     public long highWatermark() {
         return highWatermark;
     }
 
-    /** What a consumer is told of the end: nothing before this leader knows of all that its predecessor may have told (KIP-207). */
+    /**
+     * Returns the latest offset for consumers; empty until the high watermark covers all that the previous leader may
+     * have exposed (KIP-207).
+     */
     public OptionalLong latestOffset() {
         return highWatermark >= epochStart ? OptionalLong.of(highWatermark) : OptionalLong.empty();
     }
 
-    /** Up to where followers are to write to stable storage at once, since somebody waits for it. */
+    /** Returns the offset up to which followers must write to stable storage at once, because a producer waits. */
     public long awaited() {
         return awaited;
     }
 
     /**
-     * Tells when everything before the offset is committed, or that this leadership ended before: then it is unknown what becomes of it. Who is told
-     * is among {@link #due}.
+     * Registers a callback for when everything before the offset is committed. If leadership ends first, it gets an
+     * error, and the records may or may not survive. {@link #due} returns the callback when it is ready.
      */
     public void await(long offset, Consumer<Errors> then) {
         waiters.add(offset, then);
     }
 
-    /** Likewise, when no follower that may lead next has records before the offset: they would be there again. */
+    /**
+     * Like {@link #await}, for when no follower that could become leader has records before the offset. They would
+     * reappear.
+     */
     public void awaitDeleted(long offset, Consumer<Errors> then) {
         deletions.add(offset, then);
     }
 
-    /** Those who have not to wait any more, each once; to be run where they may take time. */
+    /** Removes and returns the callbacks that are ready. The caller runs them where they may take time. */
     public List<Runnable> due() {
         List<Runnable> due = ended ? waiters.all(Errors.NOT_LEADER_OR_FOLLOWER) : waiters.upTo(committed);
         if (deletions.isEmpty()) {
@@ -179,12 +192,16 @@ public final class LeaderState {
                 .mapToLong(replica -> starts.getOrDefault(replica, 0L)).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Another leader, another epoch, or no lease any more: {@link #due} tells all who wait. */
+    /** Ends leadership, because of a new leader epoch or a lost lease. {@link #due} then fails all callbacks. */
     public void end() {
         ended = true;
     }
 
-    /** The ISR to ask the controller for, if another one is right than there is; then {@link #answered} is to be called, with any error if no answer comes. */
+    /**
+     * Returns the ISR change to request from the controller, if one is needed: an ISR shrink for followers that lag, an
+     * ISR expansion for those that have caught up. {@link #answered} must follow, with any error if there is no
+     * response.
+     */
     public Optional<IsrWish> wish(long now) {
         if (asking || ended) {
             return Optional.empty();
@@ -205,10 +222,10 @@ public final class LeaderState {
         return Optional.of(new IsrWish(assigned.topic(), assigned.index(), self, members.get(self), state.leaderEpoch(), state.partitionEpoch(), members));
     }
 
-    /** What the controller said to a wish. It is in force only when the image has it. */
+    /** Handles the controller's response to an ISR change. The change takes effect only when the image has it. */
     public void answered(IsrWish wish, Errors error) {
         boolean isCurrent = wish.partitionEpoch() == assigned.state().partitionEpoch();
-        // After these there is a newer state, which will come.
+        // These results mean that a newer partition state will arrive.
         boolean isOver = error == Errors.NONE || error == Errors.INVALID_UPDATE_VERSION || error == Errors.FENCED_LEADER_EPOCH;
         if (isCurrent && !isOver) {
             asking = false;
@@ -219,7 +236,10 @@ public final class LeaderState {
         return assigned.state().isr().contains(replica);
     }
 
-    /** It must have all that is committed or was read, of former leaders, too, whose last word this one may not have heard. */
+    /**
+     * A follower joins the ISR only with all records that were committed or read. That includes those of previous
+     * leaders, whose last high watermark this leader may not know.
+     */
     private boolean mayJoin(int replica, FollowerProgress progress) {
         return assigned.nodes().isLive(replica, progress.nodeEpoch()) && progress.appended() >= Math.max(highWatermark, epochStart)
                 && progress.journaled() >= Math.max(committed, epochStart);
@@ -231,7 +251,7 @@ public final class LeaderState {
 
     private void advance(long now) {
         if (!assigned.hasEnoughInSync()) {
-            // Those who left the ISR last can lead only because nothing is committed without them.
+            // The replicas that left the ISR last are eligible leaders only because nothing is committed without them.
             return;
         }
         long everywhere = appended;
@@ -246,7 +266,9 @@ public final class LeaderState {
         highWatermark = Math.max(highWatermark, stable >= awaited ? everywhere : stable);
     }
 
-    /** Who is about to be in sync counts, too, or else it would never reach what the others commit meanwhile. */
+    /**
+     * A follower that is about to join the ISR also counts. Otherwise it would never catch up with the others' commits.
+     */
     private boolean counts(int replica, FollowerProgress progress, long now) {
         return isInSync(replica) || wished.contains(replica)
                 || assigned.nodes().isLive(replica, progress.nodeEpoch()) && progress.isCaughtUp(here(now), lagLimit);

@@ -15,10 +15,13 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A partition that this node leads, with the log it has and what its followers told. Thread-safe; lets {@link LeaderState} decide. */
+/**
+ * A leader replica on this node, for one leader epoch: connects the log and the followers to {@link LeaderState}.
+ * Thread-safe.
+ */
 final class Leadership implements Commitment {
 
-    /** Hears that there is something new for followers. Quick, does not block. */
+    /** Is notified when a partition has something new for followers. Must be quick and must not block. */
     @FunctionalInterface
     interface News {
         void of(PartitionId partition);
@@ -43,18 +46,19 @@ final class Leadership implements Commitment {
     }
 
     /**
-     * @param highWatermark as this node knew it until now
-     * @param clock         in milliseconds from any beginning
+     * @param highWatermark the last high watermark that this node knew
+     * @param clock milliseconds from any origin
      */
     static Leadership begin(int self, PartitionId id, Assigned assigned, PartitionLog log, long highWatermark, long lagLimit, LongSupplier clock) {
-        // A log whose disk is missing has no offsets. It is led all the same, to be handed over as soon as another node can have it.
+        // A log whose disk is missing has no offsets. The node still leads it, and resigns as soon as another node can
+        // lead.
         boolean isThere = log.isOnline();
         long known = isThere ? Math.max(highWatermark, log.startOffset()) : 0;
         LeaderState state = new LeaderState(self, assigned, isThere ? log.endOffset() : 0, log.storedOffset(), known, lagLimit, clock.getAsLong());
         Leadership leadership = new Leadership(id, log, clock, state);
         log.lead(state.leaderEpoch(), leadership, state.highWatermark());
         log.addListener(leadership.moved);
-        // What is on the disk by now, whoever asked for it.
+        // Pick up whatever has reached the disk meanwhile.
         leadership.step(() -> { });
         return leadership;
     }
@@ -84,7 +88,7 @@ final class Leadership implements Commitment {
         lock.lock();
         try {
             if (!state.canAcknowledge()) {
-                throw Errors.NOT_ENOUGH_REPLICAS.exception(log.topicPartition() + " has too few replicas in sync to acknowledge records (min.insync.replicas)");
+                throw Errors.NOT_ENOUGH_REPLICAS.exception(log.topicPartition() + " has too few in-sync replicas for acks=all (min.insync.replicas)");
             }
         } finally {
             lock.unlock();
@@ -112,12 +116,12 @@ final class Leadership implements Commitment {
         followers.forEach(follower -> follower.of(id));
     }
 
-    /** The disk has more, or nothing changed. */
+    /** Called when more of the log may be on stable storage. */
     private void stored() {
         step(() -> { });
     }
 
-    /** A follower whose log is a beginning of this one has so much, from {@code start} on. */
+    /** Records the progress and the log start offset of a follower whose log is a prefix of this one. */
     void fetched(FollowerFetch fetch, long start) {
         step(() -> {
             state.starts(fetch.replica(), start);
@@ -150,12 +154,12 @@ final class Leadership implements Commitment {
             lock.unlock();
         }
         log.allowReads(this, readable);
-        // After that: whoever sees it finds the end.
+        // Set this afterwards, so that a thread that sees the flag also sees the high watermark.
         knowsEnd = isKnown;
         due.forEach(Runnable::run);
     }
 
-    /** What a follower is told beside the records. */
+    /** Returns the state that is sent to a follower along with the records. */
     FetchAnswer answer(EpochEnd diverging) {
         lock.lock();
         try {
@@ -173,7 +177,7 @@ final class Leadership implements Commitment {
         }
         try {
             if (told.get() != Errors.NONE) {
-                throw new NotLeaderOrFollowerException(log.topicPartition() + ": another node may lead it by now, and it is unknown what becomes of records before offset "
+                throw new NotLeaderOrFollowerException(log.topicPartition() + ": leadership was lost, so it is unknown whether records were committed before offset "
                         + offset);
             }
         } catch (ExecutionException impossible) {
@@ -208,10 +212,10 @@ final class Leadership implements Commitment {
         }
     }
 
-    /** The ISR to ask for, if another one is right; {@link #answered} follows. */
+    /** Returns the ISR change to request, if one is needed. {@link #answered} must follow. */
     Optional<IsrWish> wish() {
         if (!log.isOnline()) {
-            // Nobody can tell who has all that this log had.
+            // Without the log it is impossible to know which followers have caught up.
             return Optional.empty();
         }
         lock.lock();
@@ -226,7 +230,11 @@ final class Leadership implements Commitment {
         step(() -> state.answered(wish, error));
     }
 
-    /** Tells all who wait. @return up to where consumers could read */
+    /**
+     * Ends leadership and fails all waiting requests.
+     *
+     * @return the high watermark
+     */
     long end() {
         log.removeListener(moved);
         step(() -> {

@@ -3,7 +3,7 @@ package io.millrace.broker.replica;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 
-/** A partition as nodes name it to each other: a topic that was deleted and made anew is another one. */
+/** Identifies a partition between nodes. It uses the topic ID, so a deleted and recreated topic is a different one. */
 public record PartitionId(Uuid topic, int index) {
 
     public static final int BYTES = 2 * Long.BYTES + Integer.BYTES;

@@ -1,19 +1,25 @@
 package io.millrace.broker.replica;
 
-/** Port: what a replica must know of its log. */
+/** Port: the state of a log that replication needs. */
 public interface ReplicaLog {
 
     long startOffset();
 
-    /** Offset behind the last record. */
+    /** Returns the log end offset. */
     long endOffset();
 
-    /** How much is on stable storage. */
+    /** Returns the offset up to which the log is on stable storage. */
     long journaledEnd();
 
-    /** Of the last record, or of a leadership of this node that wrote none; -1 if nothing is known. */
+    /**
+     * Returns the leader epoch of the last record, or a later one in which this node led without writing; -1 if
+     * unknown.
+     */
     int latestEpoch();
 
-    /** Largest epoch at most {@code epoch}, and where the next one begins (KIP-101); {@code (-1, -1)} if the log knows only earlier ones. */
+    /**
+     * Returns the largest leader epoch up to {@code epoch} and its end offset (KIP-101); {@code (-1, -1)} if the log
+     * has only earlier epochs.
+     */
     EpochEnd endOfEpoch(int epoch);
 }

@@ -31,12 +31,12 @@ final class ReplicaRepair implements AutoCloseable {
     private final Images images;
     private final Collection<PartitionLog> logs;
     private final Semaphore signal = new Semaphore(0);
-    /** When damaged logs were withdrawn last; of the thread. */
+    /** When each damaged log last left the ISR. Confined to the repair thread. */
     private final Map<PartitionLog, Long> withdrawn = new HashMap<>();
 
     private volatile boolean closed;
 
-    /** @param logs this node's, as they come and go */
+    /** @param logs a live view of this node's logs */
     ReplicaRepair(int self, Images images, Collection<PartitionLog> logs) {
         this.self = self;
         this.images = images;
@@ -44,7 +44,7 @@ final class ReplicaRepair implements AutoCloseable {
         Thread.ofVirtual().name("replica repair").start(this::work);
     }
 
-    /** A log is damaged. Does not block. */
+    /** Signals that a log is damaged. Does not block. */
     void wake() {
         signal.release();
     }

@@ -26,11 +26,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The partitions that this node has together with others: those that it leads, and those that it follows. */
+/** Manages this node's replicas in a cluster, as leader or follower. The counterpart of Kafka's ReplicaManager. */
 public final class Replicas implements ReplicaRoles, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
-    /** How long a replica may be behind before it is not in sync any more. */
+    /** How long a follower may lag before an ISR shrink removes it; Kafka's {@code replica.lag.time.max.ms}. */
     private static final long LAG_LIMIT_MILLIS = 10_000;
 
     private final int self;
@@ -41,28 +41,28 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     private final ReplicaRepair repair;
     private final Scrubber scrubber;
     private final Map<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
-    /** Those of them that other nodes have, too. */
+    /** The logs that have replicas on other nodes. */
     private final Map<PartitionId, PartitionLog> replicated = new ConcurrentHashMap<>();
     /** The logs of partitions without a leader. */
     private final Map<PartitionId, Supplier<ReplicaLogInfo>> offline = new ConcurrentHashMap<>();
-    /** Of whoever tells the roles, as what follows. */
+    /** Confined to the thread that assigns roles, as are the following fields. */
     private final Map<PartitionId, Followed> followed = new HashMap<>();
     private final Map<PartitionId, Following> leaders = new HashMap<>();
     private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
     private final Map<PartitionId, Long> highWatermarks = new HashMap<>();
-    /** Logs that this process has found in sync, or has emptied. */
+    /** Logs that this process has found in sync, or has truncated for a repair. */
     private final Set<PartitionId> current = new HashSet<>();
     private final Map<Integer, Following> byLeader = new ConcurrentHashMap<>();
 
-    /** Connects to nodes that this one follows. */
+    /** Connects to the leaders that this node follows. */
     @FunctionalInterface
     public interface Caller {
 
-        /** The connection ends when nothing is heard of the node any more. */
+        /** The connection closes when the node stops responding. */
         PeerStream call(int node) throws IOException;
     }
 
-    /** @param scrubBytesPerSecond how fast the CRCs of stored records are checked in the background; 0 for not at all */
+    /** @param scrubBytesPerSecond the rate of background CRC checks; 0 disables them */
     public Replicas(int self, Images images, Caller caller, LongSupplier scrubBytesPerSecond) {
         this.self = self;
         this.caller = caller;
@@ -106,7 +106,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         }
         unfollow(id);
         if (!log.isOnline()) {
-            // Its leader hears nothing of it, and so does without it.
+            // The leader gets no fetches from this replica and removes it from the ISR.
             return;
         }
         log.follow(highWatermark(id, log));
@@ -125,7 +125,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         }
     }
 
-    /** What holds whether this node leads or follows. */
+    /** Applies the part of an assignment that is the same for leaders and followers. */
     private void assigned(PartitionId id, PartitionLog log, ClusterImage image, PartitionState state) {
         offline.remove(id);
         if (!log.isOnline()) {
@@ -140,7 +140,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         } else {
             replicated.remove(id);
         }
-        // The place of an unregistered node is filled from the start.
+        // The replacement for an unregistered node copies the log from the start, so it needs no tombstones.
         log.replica().retainTombstones(state.replicas().stream().anyMatch(node -> !state.isr().contains(node) && image.nodes().node(node).isPresent()));
         if (state.isr().contains(self)) {
             current.add(id);
@@ -159,7 +159,11 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         return Math.clamp(known != null ? known : log.replica().checkpointedHighWatermark(), log.startOffset(), log.endOffset());
     }
 
-    /** Before this node reports to a new leader, which never lowers a follower's progress. @return false if the log cannot follow now */
+    /**
+     * Must run before the first acknowledgement to a new leader, which never lowers a follower's progress.
+     *
+     * @return false if the log cannot follow now
+     */
     private boolean truncateDamage(PartitionId id, PartitionLog log) {
         try {
             if (ReplicaRepair.isDamaged(log)) {
@@ -186,7 +190,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         }
     }
 
-    /** This node's logs of those partitions that have no leader, as far as it knows. */
+    /** Describes this node's logs of those partitions that it knows to have no leader. */
     public Map<PartitionId, ReplicaLogInfo> describe(List<PartitionId> partitions) {
         Map<PartitionId, ReplicaLogInfo> described = new HashMap<>();
         for (PartitionId partition : partitions) {
@@ -237,7 +241,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         }
     }
 
-    /** Sends another node the records that it follows here, until the connection ends. */
+    /** Replicates to a follower until the connection closes. */
     public void feed(Hello follower, PeerStream stream) throws IOException {
         new Feed(follower, stream, leaderships::get, throttle).serve();
     }

@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Slows replicas down that administrators want to be slow while partitions are moved (KIP-73): those of the topics' throttled lists, unless they are in sync. The
- * leader's node keeps the follower's rate, too, since all nodes know both. Thread-safe.
+ * Throttles replication during reassignments (KIP-73). It applies to the replicas in a topic's throttled lists unless
+ * they are in the ISR. The leader also enforces the follower's rate, because all nodes know both rates. Thread-safe.
  */
 final class ReplicationThrottle {
 
     private static final String ALL = "*";
 
-    /** One side of replication, by the names of its keys. */
+    /** One side of replication, with the names of its settings. */
     private enum Side {
         LEADER("leader"), FOLLOWER("follower");
 
@@ -30,13 +30,13 @@ final class ReplicationThrottle {
         }
     }
 
-    /** @param node whose rate it is */
+    /** @param node the node whose rate applies */
     private record Limit(Side side, int node) {
     }
 
     private final int self;
     private final Supplier<ClusterImage> image;
-    /** Guarded by the monitor. */
+    /** Guarded by {@code this}. */
     private final Map<Limit, TokenBucket> buckets = new HashMap<>();
 
     ReplicationThrottle(int self, Supplier<ClusterImage> image) {
@@ -44,7 +44,7 @@ final class ReplicationThrottle {
         this.image = image;
     }
 
-    /** @return how many milliseconds the follower is to wait for more of the partition; 0 if it need not */
+    /** @return how many milliseconds the follower must wait for more of the partition; 0 if it is not throttled */
     synchronized long waits(PartitionId partition, int follower, long now) {
         return Math.max(bucket(partition, Side.LEADER, self, self, follower, now).map(bucket -> bucket.debtMillis(now)).orElse(0L),
                 bucket(partition, Side.FOLLOWER, follower, follower, follower, now).map(bucket -> bucket.debtMillis(now)).orElse(0L));
@@ -55,7 +55,7 @@ final class ReplicationThrottle {
         bucket(partition, Side.FOLLOWER, follower, follower, follower, now).ifPresent(bucket -> bucket.take(bytes, now));
     }
 
-    /** @param listed the replica that the topic's list must name */
+    /** @param listed the replica that must be in the topic's throttled list */
     private Optional<TokenBucket> bucket(PartitionId partition, Side side, int node, int listed, int follower, long now) {
         ClusterImage known = image.get();
         TopicImage topic = known.topic(partition.topic()).orElse(null);

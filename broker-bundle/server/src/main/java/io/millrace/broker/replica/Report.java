@@ -5,24 +5,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A follower says how far it is, which also asks for what comes next.
+ * A follower's acknowledgement. It reports the follower's progress and thereby requests the next records.
  *
- * @param supply number of the last {@link Supply} that it has taken in; 0 before there was one
+ * @param supply the sequence number of the last {@link Supply} that it applied; 0 before the first
  */
 record Report(long supply, List<Progress> progress) {
 
     /**
-     * Of one partition.
+     * The progress in one partition.
      *
-     * @param position  whose leader epoch is {@link #GONE} if the partition is not followed here any more
-     * @param journaled offset behind the last record on stable storage
-     * @param start     offset of its first record; {@link #NO_START} from nodes of releases that do not tell
+     * @param position its leader epoch is {@link #GONE} if the node no longer follows the partition
+     * @param journaled the offset after the last record on stable storage
+     * @param start the log start offset; {@link #NO_START} from releases that do not send it
      */
     record Progress(PartitionId partition, FetchPosition position, long journaled, long start) {
     }
 
     static final int GONE = -1;
-    /** So late that nobody waits for it. */
+    /** So high that no DeleteRecords request waits for it. */
     static final long NO_START = Long.MAX_VALUE;
     private static final int PROGRESS_BYTES = PartitionId.BYTES + 2 * Integer.BYTES + 2 * Long.BYTES;
 
@@ -32,7 +32,7 @@ record Report(long supply, List<Progress> progress) {
             one.partition.write(bytes);
             bytes.putInt(one.position.leaderEpoch()).putLong(one.position.offset()).putInt(one.position.lastEpoch()).putLong(one.journaled);
         }
-        // Behind all else, where releases that do not know them do not look.
+        // The log start offsets come last, where releases that do not know them stop reading.
         progress.forEach(one -> bytes.putLong(one.start));
         return bytes.flip();
     }

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Checks the CRCs of replicated logs in the background, after each start and once a week. Nobody else reads a follower's
- * log, so its damage would otherwise show only when it has become the last copy.
+ * Checks the CRCs of replicated logs in the background, after each start and once a week. Nothing else reads a
+ * follower's log, so its damage would otherwise show only when it has become the last copy.
  */
 final class Scrubber implements AutoCloseable {
 
@@ -61,7 +61,7 @@ final class Scrubber implements AutoCloseable {
         }
     }
 
-    /** @return false if the pass is to end */
+    /** @return false if the pass must stop */
     private boolean scrub(PartitionLog log, long end) throws InterruptedException {
         long offset = 0;
         while (offset < end) {

@@ -41,7 +41,7 @@ public final class StaticThrottleRates implements AutoCloseable {
         return rates;
     }
 
-    /** @return null if the node's file does not set the key */
+    /** @return null if the node's configuration file does not have the setting */
     static String of(ClusterImage image, int node, String key) {
         byte[] rate = image.values().of(KIND).get(name(node, key));
         return rate == null ? null : new String(rate, UTF_8);
@@ -73,7 +73,7 @@ public final class StaticThrottleRates implements AutoCloseable {
         try {
             metadata.decide(this::changes);
         } catch (RuntimeException failed) {
-            LOG.debug("the replication throttle rates are not published yet: {}", failed.toString());
+            LOG.debug("cannot publish the replication throttle rates, will retry: {}", failed.toString());
             try {
                 closed.await(1, TimeUnit.SECONDS);
             } catch (InterruptedException stopped) {

@@ -5,18 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A leader sends a follower what is new in some partitions. The records of all follow one another behind the message.
+ * A leader's request that pushes new data of some partitions to a follower. The records of all parts follow the header,
+ * in order.
  *
- * @param number counts the messages of a connection
+ * @param number the sequence number within the connection
  */
 record Supply(long number, List<Part> parts) {
 
     /**
-     * Of one partition.
+     * The data of one partition.
      *
-     * @param asked  the position that this is for
-     * @param answer null if this node does not lead the partition in that epoch
-     * @param bytes  of records
+     * @param asked the follower's position that this part is for
+     * @param answer null if the sender does not lead the partition in that leader epoch
+     * @param bytes the size of the records
      */
     record Part(PartitionId partition, FetchPosition asked, FetchAnswer answer, int bytes) {
     }
@@ -40,7 +41,7 @@ record Supply(long number, List<Part> parts) {
         return bytes.flip();
     }
 
-    /** Leaves the buffer where the records begin. */
+    /** Reads the header and leaves the buffer at the start of the records. */
     static Supply read(ByteBuffer bytes) {
         long number = bytes.getLong();
         int count = bytes.getInt();

@@ -1,2 +1,5 @@
-/** What a node does with its replicas: which of a partition's records are committed where it leads, and how it becomes equal to the leader where it follows. */
+/**
+ * Partition replication. Leaders maintain the ISR and the high watermark. Followers truncate by leader epoch and copy
+ * the leader's log.
+ */
 package io.millrace.broker.replica;

@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** The partitions of a store, whose leadership a test takes from this node and gives back. Another node leads whatever this one does not. */
+/**
+ * The partitions of a store, whose leadership a test moves away from this node and back. Another node leads the rest.
+ */
 public final class MovingPartitions implements Partitions {
 
     private final OwnPartitions own;

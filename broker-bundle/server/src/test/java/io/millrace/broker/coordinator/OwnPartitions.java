@@ -18,9 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The partitions of a store, all of which this node leads.
+ * The partitions of a store, all led by this node.
  *
- * @param hasSuccessors whether it says that other nodes may go on with them
+ * @param hasSuccessors whether it claims that other nodes could take over their leadership
  */
 public record OwnPartitions(LogStore store, boolean hasSuccessors) implements Partitions {
 
@@ -66,6 +66,6 @@ public record OwnPartitions(LogStore store, boolean hasSuccessors) implements Pa
 
     @Override
     public void onTopicDeleted(Consumer<String> listener) {
-        // None is.
+        // No topic is ever deleted.
     }
 }

@@ -31,7 +31,10 @@ class DelegationTokensTest {
         return token;
     }
 
-    /** Whatever is asked for: a token is good as long as it says, never longer than is allowed, and leaves nothing behind. */
+    /**
+     * For any requested period, a token is valid until its expiry, never beyond the maximum lifetime, and is then
+     * removed.
+     */
     @Test
     void noTokenOutlivesWhatIsAllowed() {
         long seed = Seed.get();
@@ -69,7 +72,7 @@ class DelegationTokensTest {
 
     @Test
     void onlyUsersHaveTokens() {
-        // Who logs in with it would be the user who is called as the connector is.
+        // A client with this token would authenticate as the user who has the connector's name.
         assertThatThrownBy(() -> tokens.create(image, "t", new KafkaPrincipal("Connector", "admin"), ANN, List.of(), 0, 0)).isInstanceOf(InvalidPrincipalTypeException.class);
     }
 

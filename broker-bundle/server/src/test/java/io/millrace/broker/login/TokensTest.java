@@ -68,13 +68,13 @@ class TokensTest {
         assertThat(login(tokens, token(key, "millrace", 5)).principal()).hasToString("User:ann");
         assertThat(tokens.principal(token(key, "millrace", 5)).map(Object::toString)).contains("User:ann");
         assertThat(tokens.principal("nonsense")).isEmpty();
-        assertThat(login(tokens, token(key, "others", 5)).principal()).as("for others").isNull();
+        assertThat(login(tokens, token(key, "others", 5)).principal()).as("wrong audience").isNull();
         SaslLogin late = login(tokens, token(key, "millrace", -5));
         assertThat(late.principal()).as("expired").isNull();
-        // The client says that it has understood.
+        // The client acknowledges the error.
         late.authenticate(new SaslAuthenticateRequestData().setAuthBytes(new byte[] {1}), 0);
         assertThat(late.failure()).contains("no longer valid").doesNotContain("claims->");
-        assertThat(login(tokens, token(other, "millrace", 5)).principal()).as("signed by somebody else").isNull();
+        assertThat(login(tokens, token(other, "millrace", 5)).principal()).as("signed with another key").isNull();
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class UsersTest {
 
-    /** Also one without a password, as scripts send it whose variable is empty. */
+    /** Includes the empty password, which a script sends when its variable is not set. */
     @ParameterizedTest
     @CsvSource({"ann, secret, true", "ann, guessed, false", "ann, '', false", "bob, secret, false", "bob, '', false"})
     void onlyTheUsersOwnPasswordIsTaken(String user, String password, boolean isTaken) throws GeneralSecurityException {

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-/** The right values are those that a broker of Apache Kafka tells in the same state. */
+/** The expected values are those that an Apache Kafka broker reports in the same state. */
 class ReplicaCountsTest {
 
     private static final Uuid TOPIC = new Uuid(1, 1);
@@ -22,7 +22,7 @@ class ReplicaCountsTest {
                 state(ALL, List.of(), ALL, 1),
                 state(ALL, List.of(), List.of(1, 2), 1),
                 state(ALL, List.of(), List.of(1), 1),
-                // Node 3 is still to come, and is not missed.
+                // Node 3 is still being added and does not count as missing.
                 state(ALL, List.of(3), List.of(1, 2), 1),
                 state(List.of(2, 1, 3), List.of(), List.of(2), 2),
                 state(List.of(3, 1, 2), List.of(), List.of(2), 2),

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class FollowerStateTest {
 
-    /** Only ends and epochs. */
+    /** A log with only offsets and leader epochs. */
     private record Log(long startOffset, long endOffset, long journaledEnd, TreeMap<Integer, Long> epochs) implements ReplicaLog {
 
         @Override
@@ -38,7 +38,7 @@ class FollowerStateTest {
         assertThat(new FollowerState(5, 0).position(log(12, Map.of(1, 0L, 3, 10L)))).isEqualTo(new FetchPosition(5, 12, 3));
     }
 
-    /** KIP-101: what is between them may be acknowledged. */
+    /** KIP-101: records between the high watermark and the log end may have been acknowledged. */
     @Test
     void itKeepsWhatIsBehindItsHighWatermark() {
         FollowerState follower = new FollowerState(5, 4);
@@ -72,7 +72,7 @@ class FollowerStateTest {
         assertThat(follower.highWatermark()).isEqualTo(9);
         assertThat(follower.readable()).hasValue(9);
         follower.done(answer(15, null), log(11, Map.of(1, 0L)));
-        assertThat(follower.highWatermark()).as("no more than it has").isEqualTo(11);
+        assertThat(follower.highWatermark()).as("capped at the log end offset").isEqualTo(11);
     }
 
     @Test

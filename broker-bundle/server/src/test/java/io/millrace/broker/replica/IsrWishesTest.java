@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose followers are live and take nothing. */
+/** A leader whose followers are live but do not fetch. */
 @Timeout(30)
 class IsrWishesTest {
 
@@ -67,7 +67,7 @@ class IsrWishesTest {
 
             @Override
             public void close() {
-                // It is in memory.
+                // Nothing to close.
             }
         };
         try (LogStore store = LogStore.open(folder, LogStoreConfig.standard(), Clock.systemUTC())) {

@@ -36,7 +36,7 @@ class LeaderStateTest {
         return new Assigned(TOPIC, 0, new PartitionState(List.of(1, 2, 3), List.of(), List.of(), List.of(isr), List.of(), 1, 4, partitionEpoch), NODES, 2);
     }
 
-    /** With 10 records from former leaders, all on its stable storage. */
+    /** Returns a leader with 10 records from previous leaders, all on stable storage. */
     private static LeaderState leader(Assigned assigned) {
         return new LeaderState(1, assigned, 10, 10, 0, LAG_LIMIT, 0);
     }
@@ -126,7 +126,7 @@ class LeaderStateTest {
         assertThat(leader.wish(3)).hasValueSatisfying(wish -> assertThat(wish.isr()).isEqualTo(Map.of(1, 11L, 2, 12L)));
     }
 
-    /** KIP-207: the former leader may have told consumers of all that it had. */
+    /** KIP-207: the previous leader may have exposed all of its records to consumers. */
     @Test
     void theEndIsNotToldBeforeThisLeaderKnowsOfAllThatWasCommittedBefore() {
         LeaderState leader = leader(inSync(0, 1, 2));
@@ -146,13 +146,13 @@ class LeaderStateTest {
         IsrWish wish = leader.wish(LAG_LIMIT + 1).orElseThrow();
         assertThat(wish).isEqualTo(new IsrWish(TOPIC, 0, 1, 11, 4, 7, Map.of(1, 11L, 2, 12L)));
         assertThat(leader.wish(LAG_LIMIT + 2)).as("one at a time").isEmpty();
-        assertThat(leader.highWatermark()).as("until it is granted").isZero();
+        assertThat(leader.highWatermark()).as("until the ISR shrink is committed").isZero();
         leader.answered(wish, Errors.NONE);
         leader.follow(inSync(8, 1, 2), LAG_LIMIT + 3);
         assertThat(leader.highWatermark()).isEqualTo(20);
     }
 
-    /** Any wish may have been granted though the answer was lost. */
+    /** An ISR change may have been committed even though the response was lost. */
     @Test
     void whoIsWishedForMustHaveARecordBeforeItIsCommitted() {
         LeaderState leader = leader(inSync(0, 1, 2));
@@ -170,7 +170,7 @@ class LeaderStateTest {
         assertThat(leader.committed()).isEqualTo(11);
     }
 
-    /** KIP-903: what it told before it was started anew may be gone with its disk. */
+    /** KIP-903: the records that it reported before its restart may have been lost with its disk. */
     @Test
     void aFollowerOfAnEarlierRegistrationDoesNotJoin() {
         LeaderState leader = leader(inSync(0, 1, 2));

@@ -11,7 +11,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 leads two partitions; node 2 is in sync, 3 and 4 still copy. */
+/** Node 1 leads two partitions. Node 2 is in sync; nodes 3 and 4 are catching up. */
 class ReplicationThrottleTest {
 
     private static final Uuid ORDERS = new Uuid(1, 1);

@@ -72,10 +72,10 @@ class TlsServerTest {
     @Test
     void whatCannotBeUsedIsNamed() throws Exception {
         assertThatThrownBy(() -> server(folder.resolve("absent.p12"))).isInstanceOf(IllegalStateException.class).hasMessageContaining("ssl.keystore.location")
-                .hasMessageContaining("there is no file");
+                .hasMessageContaining("does not exist");
         Path text = Files.writeString(folder.resolve("text"), "no certificate");
         Map<String, String> pem = Map.of("ssl.certificate", text.toString(), "ssl.key", text.toString());
-        assertThatThrownBy(() -> new TlsServer(new TlsFiles(pem), "")).hasMessageContaining("ssl.certificate").hasMessageContaining("is no PEM file");
+        assertThatThrownBy(() -> new TlsServer(new TlsFiles(pem), "")).hasMessageContaining("ssl.certificate").hasMessageContaining("is not a PEM file");
         assertThatThrownBy(() -> new TlsServer(new TlsFiles(Map.of("ssl.key", text.toString())), "")).hasMessageContaining("belong together");
         assertThatThrownBy(() -> new TlsServer(new TlsFiles(Map.of()), "")).hasMessageContaining("millrace secure");
     }

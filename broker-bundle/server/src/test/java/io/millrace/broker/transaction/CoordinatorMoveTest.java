@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions that are ending while their coordinator's partition goes to another node. */
+/** Transactions that are completing while their coordinator's partition moves to another node. */
 @Timeout(30)
 class CoordinatorMoveTest {
 

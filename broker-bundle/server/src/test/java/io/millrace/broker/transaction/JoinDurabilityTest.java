@@ -26,7 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a partition's part in a transaction is on stable storage, which its records may reach other nodes without. */
+/**
+ * Tests when adding a partition to a transaction becomes durable. Its records could otherwise reach other nodes first.
+ */
 @Timeout(30)
 class JoinDurabilityTest {
 
@@ -54,7 +56,7 @@ class JoinDurabilityTest {
                     assertThat(entry.decided()).isNull();
                     assertThat(decisions.highWatermark()).isEqualTo(decisions.endOffset());
                 } else {
-                    // Whoever writes the records waits for both at once.
+                    // The writer of the records waits for both at once.
                     assertThat(entry.decided().until()).isEqualTo(decisions.endOffset());
                 }
             }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A producer is told that its commit succeeded only if every partition has the marker. */
+/** A commit is confirmed to the producer only if every partition has the marker. */
 @Timeout(60)
 class RejectedMarkersTest {
 
@@ -44,7 +44,7 @@ class RejectedMarkersTest {
     private Path directory;
 
     private final Clockwork clockwork = new Clockwork();
-    /** What the node that leads the partition answers to a marker. */
+    /** The response of the partition's leader to a marker. */
     private volatile Supplier<Errors> leader;
 
     private LogStore store;

@@ -24,7 +24,7 @@ final class HighWatermarkCheckpoint {
     private final Collection<SegmentedLog> logs;
     private Map<TopicPartition, Long> stored = Map.of();
 
-    /** @param logs those in the directory, as they come and go */
+    /** @param logs a live view of the logs in the directory */
     HighWatermarkCheckpoint(Path directory, Collection<SegmentedLog> logs) {
         this.file = new OffsetCheckpoint(directory.resolve("replication-offset-checkpoint"));
         this.logs = logs;
@@ -38,7 +38,9 @@ final class HighWatermarkCheckpoint {
         return stored.getOrDefault(partition, 0L);
     }
 
-    /** Stores the current values. If that fails the earlier ones stay, which only makes a restart know less. */
+    /**
+     * Stores the current values. On failure the earlier ones stay, so a restart only begins with lower high watermarks.
+     */
     synchronized void update() {
         try {
             write();

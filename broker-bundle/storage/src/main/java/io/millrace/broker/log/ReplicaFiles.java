@@ -39,14 +39,18 @@ final class ReplicaFiles implements ReplicaStorage {
         this.manifest = manifest;
     }
 
-    /** The log is open. @param created whether it is new, so that a stored high watermark is that of a deleted topic */
+    /**
+     * Called once the log is open.
+     *
+     * @param created whether the log is new; a stored high watermark then belongs to a deleted topic
+     */
     void opened(boolean created) {
         long stored = created ? 0 : log.dir().highWatermarks().stored(log.topicPartition());
         checkpointed = Math.min(stored, log.endOffset());
         repairingUntil = created ? -1 : 0;
     }
 
-    /** Whether the node belongs to a cluster, and has been told what to do with this log. */
+    /** Whether the node belongs to a cluster and has been assigned a role for this log. */
     boolean isReplica() {
         return role.commitment() != null;
     }
@@ -60,7 +64,7 @@ final class ReplicaFiles implements ReplicaStorage {
         return isReplica() ? Math.min(log.highWatermark(), log.flush().durableOffset()) : checkpointed;
     }
 
-    /** Before a truncation; the log's own high watermark is lower already. */
+    /** Called before a truncation. The log's own high watermark is already lower. */
     void lowerHighWatermark(long offset) {
         checkpointed = Math.min(checkpointed, offset);
         try {
@@ -114,7 +118,7 @@ final class ReplicaFiles implements ReplicaStorage {
         damageListener = listener;
     }
 
-    /** @return what the reader is to be told: an error that clients retry if another replica can take over */
+    /** @return the error for the reader; a retriable one if another replica can take over */
     RuntimeException readFailed(long offset, RuntimeException failure) {
         if (!isReplica() || !isDamage(failure)) {
             return failure;
@@ -167,7 +171,7 @@ final class ReplicaFiles implements ReplicaStorage {
             return;
         }
         Segments segments = log.files().segments();
-        // The leader may have compacted away a tombstone behind the damage for a key that this log has before it.
+        // The leader may have compacted away a tombstone after the damage, for a key that this log has before it.
         Segment first = log.config().compacted() ? segments.first() : segments.holding(damaged);
         boolean missing = manifest.firstLost().equals(OptionalLong.of(damaged)) && !log.config().compacted();
         long offset = first == null || missing ? damaged : Math.min(damaged, first.baseOffset());

@@ -21,7 +21,7 @@ final class SegmentCopies {
 
     private SegmentCopies() {}
 
-    /** Durable on return. Segments that go as a whole are linked, so that they take no more space than before. */
+    /** Durable on return. Whole segments are hard-linked, so that they take no extra space. */
     static List<Path> keep(PartitionFolder folder, Segments segments, long offset, String suffix) throws IOException {
         List<Path> copies = new ArrayList<>();
         for (Segment segment : segments.from(offset)) {

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that lists a replica's sealed segments with their sizes, so that a start notices one that is missing or
- * short. Offsets cannot tell that, because compaction and retention leave gaps, too.
+ * The file that lists a replica's sealed segments with their sizes, so that startup detects one that is missing or
+ * short. Offsets cannot show that, because compaction and retention also leave gaps.
  *
- * <p>Whoever removes or replaces a segment calls {@link #invalidate} first, and the next checkpoint writes the list
+ * <p>Code that removes or replaces a segment calls {@link #invalidate} first, and the next checkpoint writes the list
  * again. Lost segments stay listed until the log is repaired. Used with the log's {@code renaming} lock held.
  */
 final class SegmentManifest {
@@ -62,7 +62,7 @@ final class SegmentManifest {
         }
     }
 
-    /** Recovery is done. What it cut from the end of the log is no hole: the log is merely shorter. */
+    /** Called after recovery. What it truncated from the end of the log is not a hole: the log is merely shorter. */
     void recovered() throws IOException {
         long active = segments.active().baseOffset();
         if (!lost.tailMap(active).isEmpty() || listedUntil > active) {
@@ -99,7 +99,7 @@ final class SegmentManifest {
         }
     }
 
-    /** The log was truncated to that offset, so what it lacked behind it no longer counts. */
+    /** The log was truncated to that offset, so segments that were lost after it no longer count. */
     void truncatedTo(long offset) throws IOException {
         if (!lost.tailMap(offset).isEmpty()) {
             lost.tailMap(offset).clear();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log whose end is removed, since the leader that wrote it is followed by one that does not have it. */
+/** Truncation of a log whose last records the new leader does not have. */
 @Timeout(60)
 class CutLogTest {
 
@@ -46,7 +46,7 @@ class CutLogTest {
         return log.append(Batches.of(values), Origin.CLIENT, epoch, false).lastOffset();
     }
 
-    /** Until there is a journal that has what the log's own files may lose. */
+    /** Appends until the journal holds records that the log's own segments could lose. */
     private void awaitJournal() throws InterruptedException {
         do {
             log.append(Batches.of("first"), Origin.CLIENT, 0, true);
@@ -107,7 +107,7 @@ class CutLogTest {
     @Test
     void whoeverWaitsForWhatIsCutOffHearsOfIt() throws Exception {
         append(0, "stays");
-        // Requests are taken to be on their way: it does not become durable before it is cut off.
+        // Pretend that a flush is queued, so that the record does not become durable before the truncation.
         log.flush().markQueued();
         log.append(Batches.of("goes"), Origin.CLIENT, 0, true);
         AtomicBoolean told = new AtomicBoolean();
@@ -137,7 +137,7 @@ class CutLogTest {
         assertThat(log.whenDurable(2, () -> { })).isFalse();
     }
 
-    /** The answer to a retry must not be the offsets of a batch that is not there any more. */
+    /** A retry must not be answered with the offsets of a batch that was truncated. */
     @Test
     void anIdempotentWriterGoesOnAcrossACut() {
         for (int i = 0; i < 6; i++) {
@@ -153,7 +153,7 @@ class CutLogTest {
         assertThat(log.append(Batches.idempotent(7, 0, 4, "value 4"), Origin.CLIENT, 1, false).duplicate()).isFalse();
     }
 
-    /** Once as many records are there again, a snapshot from before the cut would seem to be of them. */
+    /** Once the log has grown back, a producer snapshot from before the truncation would look valid. */
     @Test
     void whatWasStoredOfProducersBehindTheCutIsForgotten() throws Exception {
         for (int i = 0; i < 6; i++) {
@@ -197,7 +197,7 @@ class CutLogTest {
         assertThat(log.leaderEpoch()).isEqualTo(-1);
     }
 
-    /** The journal has records of epoch 3 behind the cut, the log has fewer of epoch 4 there. */
+    /** The journal has records of epoch 3 after the truncation point. The log has fewer records, of epoch 4, there. */
     @Test
     void whatWasCutOffDoesNotComeBackBehindWhatWasWrittenSince() throws Exception {
         awaitJournal();
@@ -213,7 +213,7 @@ class CutLogTest {
         append(4, "new 1");
         log.flush().run();
         List<String> expected = List.of("old 0", "old 1", "old 2", "old 3", "new 0", "new 1");
-        Path withoutMark = copy("without a word of the cut in its journal");
+        Path withoutMark = copy("without the truncation marker in its journal");
         assertThat(valuesAfterStart(copy("appended"), base)).isEqualTo(expected);
         for (Path file : journal(withoutMark)) {
             Files.delete(file);
@@ -249,7 +249,7 @@ class CutLogTest {
         }
     }
 
-    /** It would stand behind the word of the cut, as if it had been written since. */
+    /** Such an entry would follow the truncation marker, as if it had been written after the truncation. */
     @Test
     void nothingIsJournaledBetweenTheWordOfACutAndTheCut() throws Exception {
         awaitJournal();
@@ -267,7 +267,7 @@ class CutLogTest {
         }
     }
 
-    /** As a kill leaves it. */
+    /** Copies the store as a kill would leave it. */
     private Path copy(String name) throws IOException {
         Path copy = folder.resolve(name);
         LogFixture.copy(folder.resolve("store"), copy);

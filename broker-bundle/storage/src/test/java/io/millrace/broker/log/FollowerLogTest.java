@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log that takes over what a leader's log has, byte for byte. */
+/** A follower's log copies its leader's log byte for byte. */
 @Timeout(60)
 class FollowerLogTest {
 
@@ -51,12 +51,12 @@ class FollowerLogTest {
         store.close();
     }
 
-    /** In segments large enough for all, so that what was compacted away is missing in the last one. */
+    /** Uses one large segment, so that the gaps from compaction are in the active segment. */
     private PartitionLog follower() {
         return store.create(CompactedStore.TABLE, CompactedStore.ID, LogConfig.of(Map.of("cleanup.policy", "compact", "index.interval.bytes", "100")), 0);
     }
 
-    /** One that is not compacted, on both sides. */
+    /** Creates a log without compaction, for either side. */
     private static PartitionLog plain(LogStore store, String... config) {
         Map<String, String> settings = CompactedStore.small(config);
         settings.put("cleanup.policy", "delete");
@@ -72,7 +72,7 @@ class FollowerLogTest {
         assertThat(CompactedStore.records(leader)).hasSizeLessThan(60);
     }
 
-    /** What a fetch gives. */
+    /** Returns the records that a fetch would return. */
     private static MemoryRecords fetch(PartitionLog from, long offset, int maxBytes) throws IOException {
         FileRecords slice = (FileRecords) from.read(offset, maxBytes, from.endOffset(), true);
         ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
@@ -109,7 +109,7 @@ class FollowerLogTest {
         assertThat(follower.abortedTransactions(0, follower.endOffset())).isEqualTo(leader.abortedTransactions(0, leader.endOffset()));
     }
 
-    /** A replica's folder of a Kafka cluster, or a backup. */
+    /** For example a partition directory from a Kafka cluster, or a backup. */
     @Test
     void aCompactedLogThatWasPutInItsPlaceIsTheSameAfterAKill() throws Exception {
         compactLeader();
@@ -133,7 +133,7 @@ class FollowerLogTest {
         }
     }
 
-    /** The journal has them, and the log's own file has lost them. */
+    /** The journal has the records, and the log's own segment has lost them. */
     @Test
     void whatWasAcknowledgedOfACompactedLogSurvivesAPowerFailure() throws Exception {
         compactLeader();
@@ -182,7 +182,7 @@ class FollowerLogTest {
         assertThatThrownBy(() -> follower.appendAsReplica(fetch(origin, 1, 1 << 20), false)).isInstanceOf(InvalidRecordException.class).hasMessageContaining("from 3 on");
         follower.lead(5);
         origin.append(Batches.of("3"), Origin.CLIENT, 4, false);
-        assertThatThrownBy(() -> follower.appendAsReplica(fetch(origin, 3, 1 << 20), false)).isInstanceOf(InvalidRecordException.class).hasMessageContaining("must be cut");
+        assertThatThrownBy(() -> follower.appendAsReplica(fetch(origin, 3, 1 << 20), false)).isInstanceOf(InvalidRecordException.class).hasMessageContaining("must be truncated");
         assertThat(follower.truncateTo(3)).isEqualTo(3);
         MemoryRecords damaged = fetch(origin, 3, 1 << 20);
         damaged.buffer().put(damaged.sizeInBytes() - 1, (byte) 'x');
@@ -192,7 +192,7 @@ class FollowerLogTest {
         assertThat(bytes(follower)).isEqualTo(bytes(origin));
     }
 
-    /** Records were deleted by request up to the middle of a batch: a follower that begins there gets all of it. */
+    /** DeleteRecords has moved the log start offset into a batch. A follower that starts there gets the whole batch. */
     @Test
     void aLogCanBeginWithinABatchOfItsLeader() throws Exception {
         PartitionLog origin = plain(leading.store);
@@ -220,7 +220,7 @@ class FollowerLogTest {
         log.lead(5);
         assertThat(log.leaderEpoch()).isEqualTo(5);
         assertThat(log.endOfEpoch(1)).isEqualTo(new EpochEnd(1, 2));
-        assertThat(log.endOfEpoch(4)).as("it never had any").isEqualTo(new EpochEnd(1, 2));
+        assertThat(log.endOfEpoch(4)).as("epoch 4 never had a record").isEqualTo(new EpochEnd(1, 2));
         assertThat(log.endOfEpoch(5)).isEqualTo(new EpochEnd(5, 2));
         assertThatThrownBy(() -> log.lead(4)).isInstanceOf(FencedLeaderEpochException.class);
         for (RecordBatch batch : log.read(0, 1 << 20, 2, true).batches()) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.record.internal.FileRecords;
 
-/** What a power failure does to a log's own files, tried on a copy of them: of what was not synced anything may be on the disk. */
+/** Simulates a power failure on a copy of a log's segments. Any part of the unsynced data may be lost. */
 final class PowerLoss {
 
     private final RandomGenerator random;
@@ -20,10 +20,10 @@ final class PowerLoss {
     }
 
     /**
-     * Cuts or spoils what was not synced.
+     * Truncates or corrupts the unsynced data.
      *
-     * @param copy of the log's folder
-     * @return whether something acknowledged was among it
+     * @param copy a copy of the log's directory
+     * @return whether that data included acknowledged records
      */
     boolean strike(Path copy, SegmentedLog log) throws IOException {
         long synced = log.flush().syncedOffset();

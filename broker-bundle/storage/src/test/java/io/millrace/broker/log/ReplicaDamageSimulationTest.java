@@ -40,7 +40,7 @@ class ReplicaDamageSimulationTest {
         MISSING_DIRECTORY
     }
 
-    /** So many bytes before the end of a segment there is the value of its last record. */
+    /** The distance from the end of a segment to a byte in the value of its last record. */
     private static final int VALUE_FROM_END = 3;
 
     @Test

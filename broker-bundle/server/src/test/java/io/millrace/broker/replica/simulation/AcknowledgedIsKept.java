@@ -4,13 +4,13 @@ import io.millrace.broker.metadata.PartitionState;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Whoever may lead has every acknowledged record on stable storage. */
+/** Every replica in the ISR or the ELR has every acknowledged record on stable storage. */
 final class AcknowledgedIsKept implements Invariant {
 
     /**
-     * Up to where a log was compared: that need not be done again until it loses records.
+     * How far a log was compared. That part needs no new comparison until the log loses records.
      *
-     * @param cuts of the log by then
+     * @param cuts the log's truncation count at that time
      * @param seen how many of the acknowledged records it has
      */
     private record Compared(int cuts, int seen) {
@@ -47,7 +47,7 @@ final class AcknowledgedIsKept implements Invariant {
             long offset = told.acknowledgedOffset(number);
             long record = told.acknowledged(offset);
             if (offset >= log.journaledEnd() || log.record(offset) != record) {
-                throw new Violation(machine + " may lead partition " + partition + " and has not the record " + record + ", acknowledged at offset " + offset
+                throw new Violation(machine + " may lead partition " + partition + " but lacks record " + record + ", acknowledged at offset " + offset
                         + "; its log has " + log.journaledEnd() + " of " + log.endOffset() + " on stable storage");
             }
         }

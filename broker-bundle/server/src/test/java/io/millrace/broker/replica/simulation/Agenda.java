@@ -3,7 +3,7 @@ package io.millrace.broker.replica.simulation;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** What happens when, in milliseconds. One thread, one order. */
+/** The event queue of the simulation, in simulated milliseconds. Single-threaded and deterministic. */
 final class Agenda {
 
     private record Event(long at, long number, Runnable what) {
@@ -21,7 +21,11 @@ final class Agenda {
         events.add(new Event(now + delay, count++, what));
     }
 
-    /** @return false if nothing happens before that time */
+    /**
+     * Runs the next event.
+     *
+     * @return false if no event is due by that time
+     */
     boolean next(long until) {
         if (events.isEmpty() || events.peek().at > until) {
             return false;

@@ -3,7 +3,7 @@ package io.millrace.broker.replica.simulation;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** Producers and consumers, which believe what any node says of the leader. What consumers see never goes back. */
+/** Producers and consumers, which trust any node that claims to lead. The offsets that consumers see never decrease. */
 final class Clients {
 
     private final SimulatedCluster cluster;

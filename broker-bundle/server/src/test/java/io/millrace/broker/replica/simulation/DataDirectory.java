@@ -8,7 +8,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** What a node's directory says about its own state: the clean shutdown marker, recovery points and start history. */
+/** The state that a node's data directory records: the clean shutdown marker, recovery points and start history. */
 final class DataDirectory {
 
     private final Set<Uuid> incarnations = new HashSet<>();

@@ -3,46 +3,46 @@ package io.millrace.broker.replica.simulation;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What can be wrong on purpose, so that it is known that the simulation would find it. */
+/** Bugs that are injected on purpose, to prove that the simulation finds them. */
 enum Defect {
     NONE,
-    /** Replicas tell that records are on stable storage when they have been written only. */
+    /** Replicas report records as on stable storage when they have only been written. */
     JOURNALED_TOO_EARLY,
-    /** The leader answers when its own disk has the record. */
+    /** The leader acknowledges as soon as its own disk has the record. */
     LEADER_COMMITS_ALONE,
-    /** A leader that asked for another member of the ISR goes on without it until it is told that it was granted. */
+    /** A leader that proposed an ISR expansion commits without the new member until the change is confirmed. */
     WISH_NOT_COUNTED,
-    /** The controller grants a wish that was made of an older state of the partition. */
+    /** The controller accepts an ISR change that is based on an older partition epoch. */
     ANY_PARTITION_EPOCH,
-    /** Who fetched before it lost its disk counts as the one that it is after that (KIP-903). */
+    /** A fetch from before a node lost its disk counts for its new registration (KIP-903). */
     ANY_NODE_EPOCH,
-    /** A node does not say that it comes with another disk. */
+    /** A node does not report that its disk was replaced. */
     LOSS_NOT_TOLD,
-    /** Where nobody that has everything is there, anybody leads. */
+    /** Any replica is elected when no complete one is live. */
     UNCLEAN_ELECTION,
     /** The leader commits with fewer replicas than the controller relies on. */
     MIN_ISR_IGNORED,
-    /** A follower cuts its log at the high watermark it knows (KIP-101). */
+    /** A follower truncates its log to its high watermark (KIP-101). */
     CUT_AT_HIGH_WATERMARK,
-    /** A leader notes its epoch with the first record only (KAFKA-7415). */
+    /** A leader records its leader epoch only with the first record (KAFKA-7415). */
     EPOCH_WITH_FIRST_RECORD,
-    /** What was cut comes back after a power loss, behind what was written since. */
+    /** Truncated records reappear after a power loss, after the records that were written since. */
     CUT_WITHOUT_MARK,
-    /** Who waits for an offset is told that it is committed when another leader's record there is. */
+    /** A waiting producer is acknowledged when another leader's record at its offset is committed. */
     WAITERS_OUTLIVE_LEADERSHIP,
-    /** A node leads on without a lease. */
+    /** A node keeps leading without a lease. */
     LEASE_IGNORED,
-    /** A controller gives leases after another one has taken over. */
+    /** A controller grants leases after another one has taken over. */
     FORMER_CONTROLLER_GRANTS,
-    /** A node gets a lease again before it has heard that it lost its partitions. */
+    /** A node gets a new lease before it has learned that it lost its partitions. */
     LEASE_BEFORE_METADATA,
-    /** A new leader tells consumers of the end that it happens to know. */
+    /** A new leader returns its stale high watermark as the latest offset. */
     LATEST_OFFSET_TOO_EARLY,
     /** The ELR stays when {@code min.insync.replicas} is lowered. */
     ELR_OUTLIVES_MIN_ISR,
     /** A replica is removed without a new leader epoch, so its late progress report counts when it is added again. */
     REPLICA_REMOVED_IN_SAME_EPOCH,
-    /** Cancelling a reassignment removes the new replicas, whoever has the records. */
+    /** Cancelling a reassignment removes the new replicas, even if only they have the records. */
     CANCEL_DROPS_NEW_REPLICAS,
     /** A replica stays eligible after a crash, although its log may be an older snapshot or cut short. */
     CRASHED_LOG_TRUSTED,
@@ -50,7 +50,7 @@ enum Defect {
     RESTORE_NOT_NOTICED,
     /** After an unclean shutdown the first running replica leads, not the longest. */
     LOGS_NOT_COMPARED,
-    /** Nobody is elected when all eligible replicas have crashed. */
+    /** No leader is elected when all eligible replicas have crashed. */
     NO_UNCLEAN_RECOVERY,
     /** A log with a hole or a corrupt record is never repaired. */
     DAMAGE_IGNORED,
@@ -61,6 +61,6 @@ enum Defect {
     /** Unregistering a node lowers the replication factor. */
     UNREGISTER_DROPS_REPLICA;
 
-    /** They do harm only when several things go wrong in one order. */
+    /** Defects that do harm only when several faults occur in a particular order. */
     static final Set<Defect> RARE = EnumSet.of(ANY_PARTITION_EPOCH, ANY_NODE_EPOCH, FORMER_CONTROLLER_GRANTS, LEASE_BEFORE_METADATA);
 }

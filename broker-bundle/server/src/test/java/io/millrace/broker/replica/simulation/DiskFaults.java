@@ -10,8 +10,8 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Disks that keep only part of what they were given, and operators who restore or replace them. One disk is affected
- * at a time, often while all nodes are down: the next only after every replica is intact and in sync again.
+ * Disks that lose part of their data, and operators who restore or replace them. One disk is affected at a time, often
+ * while all nodes are down. The next fault comes only after every replica is intact and in sync again.
  */
 final class DiskFaults {
 

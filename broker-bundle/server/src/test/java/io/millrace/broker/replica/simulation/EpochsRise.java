@@ -4,7 +4,7 @@ import io.millrace.broker.metadata.PartitionState;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Epochs never go back, and a change has a new one. */
+/** Epochs never decrease, and every change bumps one. */
 final class EpochsRise implements Invariant {
 
     private final Map<Integer, PartitionState> before = new HashMap<>();
@@ -16,7 +16,7 @@ final class EpochsRise implements Invariant {
         if (last != null && last != state && !last.equals(state)
                 && (state.partitionEpoch() <= last.partitionEpoch() || state.leaderEpoch() < last.leaderEpoch()
                 || state.leader() != last.leader() && state.leaderEpoch() == last.leaderEpoch())) {
-            throw new Violation("partition " + partition + ": after " + last + " comes " + state);
+            throw new Violation("partition " + partition + ": state " + last + " is followed by " + state);
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** What goes wrong. Each run has some kinds only, so that they do not hide each other. */
+/** Injects faults. Each run uses only some kinds, so that they do not mask each other. */
 final class Faults {
 
     private enum Kind {
@@ -73,7 +73,7 @@ final class Faults {
             case SLOW_DISK -> machine.slowDisk(duration);
             case CUT_ONE_WAY -> cut(machine.id, cluster.random.nextInt(cluster.machines.size()), duration);
             case ISOLATE -> {
-                cluster.trace(machine.id, "is cut off for %d ms", duration);
+                cluster.trace(machine.id, "is isolated for %d ms", duration);
                 cluster.machines.forEach(other -> {
                     cut(machine.id, other.id, duration);
                     cut(other.id, machine.id, duration);
@@ -82,7 +82,7 @@ final class Faults {
             }
             case LATE_METADATA -> machine.lateMetadata(duration);
             case DISTURB -> {
-                cluster.traceAll("messages are lost, late and doubled for %d ms", duration);
+                cluster.traceAll("messages are dropped, delayed and duplicated for %d ms", duration);
                 cluster.network.disturb(cluster.random.nextInt(300), cluster.random.nextInt(300));
                 cluster.agenda.in(duration, () -> cluster.network.disturb(0, 0));
             }
@@ -90,7 +90,7 @@ final class Faults {
         }
     }
 
-    /** Who was away may talk to the controller before it hears what others decided meanwhile. */
+    /** A node that was unreachable may contact the controller before it has caught up on the metadata. */
     private void mayHearLate(Machine machine, int duration) {
         if (cluster.random.nextInt(4) == 0) {
             machine.lateMetadata(duration + cluster.random.nextInt(2_000));
@@ -104,7 +104,9 @@ final class Faults {
         }
     }
 
-    /** One disk fewer than {@code min.insync.replicas} may be lost at a time (KIP-966), and nothing helps against the loss of all. */
+    /**
+     * Up to {@code min.insync.replicas} - 1 disks may be lost at a time (KIP-966). Nothing survives the loss of all.
+     */
     private boolean isSpare(Machine machine) {
         // An operator may leave a single replica, or a single one in sync, at any time.
         if (cluster.hasOperator() || cluster.hasDiskFaults() || cluster.minIsr() < 2 || cluster.machines.stream().anyMatch(other -> other.isNew)) {

@@ -7,7 +7,7 @@ import io.millrace.broker.replica.FollowerStep;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The shell around a {@link FollowerState}: one fetch at a time, and a word in between when records are on stable storage. */
+/** Drives a {@link FollowerState}: one fetch at a time, and an extra report when records reach stable storage. */
 final class Following {
 
     private static final long TIMEOUT_MS = 700;
@@ -82,10 +82,10 @@ final class Following {
                 }
             }
             case FollowerStep.Cut cut -> {
-                cluster.trace(replica.process.machine.id, "cuts %d from %d to %d", replica.partition, log.endOffset(), cut.offset());
+                cluster.trace(replica.process.machine.id, "truncates partition %d from %d to %d", replica.partition, log.endOffset(), cut.offset());
                 replica.cut(cut.offset(), cluster.defect != Defect.CUT_WITHOUT_MARK);
             }
-            case FollowerStep.BeginAt _ -> throw new Violation("no log has lost its beginning");
+            case FollowerStep.BeginAt _ -> throw new Violation("unexpected restart: no log in the simulation advances its start offset");
         }
         state.done(answer, log);
         replica.tellLeft(state.readable().orElse(0));

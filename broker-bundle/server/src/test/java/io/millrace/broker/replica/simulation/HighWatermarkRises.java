@@ -3,7 +3,7 @@ package io.millrace.broker.replica.simulation;
 import java.util.Map;
 import java.util.WeakHashMap;
 
-/** As long as a node leads or follows in one epoch, consumers can read there what they could read before. {@link Told} looks at them from one node to another. */
+/** A replica's high watermark never decreases within one leader epoch. {@link Told} checks it across nodes. */
 final class HighWatermarkRises implements Invariant {
 
     private final Map<Object, Long> before = new WeakHashMap<>();

@@ -1,6 +1,6 @@
 package io.millrace.broker.replica.simulation;
 
-/** What must hold after every event. */
+/** A condition that must hold after every event. */
 interface Invariant {
 
     /**

@@ -2,7 +2,7 @@ package io.millrace.broker.replica.simulation;
 
 import io.millrace.broker.metadata.PartitionState;
 
-/** By the newest metadata the leader is live and in sync, and all who are in sync are live replicas. */
+/** In the latest metadata, the leader is in the ISR, and all ISR members are live replicas. */
 final class LeaderInIsr implements Invariant {
 
     @Override
@@ -10,7 +10,7 @@ final class LeaderInIsr implements Invariant {
         PartitionState state = cluster.state(partition);
         if (state != null && (state.hasLeader() != state.isr().contains(state.leader()) || !state.replicas().containsAll(state.isr())
                 || !state.isr().stream().allMatch(cluster.quorum.newest().nodes()::isLive))) {
-            throw new Violation("partition " + partition + ": " + state + ", live are " + cluster.quorum.newest().nodes().live());
+            throw new Violation("partition " + partition + ": " + state + ", live nodes: " + cluster.quorum.newest().nodes().live());
         }
     }
 }

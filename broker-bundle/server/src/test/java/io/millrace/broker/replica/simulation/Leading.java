@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The shell around a {@link LeaderState}. */
+/** Drives a {@link LeaderState}. */
 final class Leading {
 
-    /** What a leader gives to a follower: an answer with records. */
+    /** Receives the leader's response to a fetch. */
     interface Reader {
         void answered(FetchAnswer answer, List<long[]> records);
     }
 
-    /** Who wrote a record with acks=all and was not answered yet. */
+    /** A producer that wrote a record with acks=all and has not been acknowledged yet. */
     record Producer(long offset, long record) {
     }
 
@@ -35,7 +35,7 @@ final class Leading {
     private final LeaderState state;
     private final Map<Integer, Parked> parked = new HashMap<>();
     private final List<Producer> producers = new ArrayList<>();
-    /** How far followers said to be, on stable storage. */
+    /** The offsets that followers have reported as on stable storage. */
     private final Map<Integer, Long> stable = new HashMap<>();
     private Assigned assigned;
 
@@ -80,7 +80,7 @@ final class Leading {
         moved();
     }
 
-    /** @return who was not answered before */
+    /** @return the producers that were still waiting */
     List<Producer> end() {
         List<Producer> left = List.copyOf(producers);
         state.end();
@@ -88,7 +88,7 @@ final class Leading {
         return left;
     }
 
-    /** @param acksAll whether the producer waits for all */
+    /** @param acksAll whether the producer waits for the whole ISR */
     void produce(long record, boolean acksAll) {
         if (!serves() || acksAll && !state.canAcknowledge()) {
             return;
@@ -121,13 +121,13 @@ final class Leading {
         moved();
     }
 
-    /** What is wrong to say. */
+    /** Acknowledges records prematurely, for injected defects. */
     private void tellUpTo(long offset) {
         producers.stream().filter(producer -> producer.offset <= offset)
                 .forEach(producer -> cluster.told(replica.partition).acknowledged(producer.offset - 1, producer.record));
     }
 
-    /** @param reader null if the follower only tells how far it is */
+    /** @param reader null if the follower only reports its progress */
     void fetched(int follower, long nodeEpoch, FetchPosition position, long journaled, Reader reader) {
         if (position.leaderEpoch() != state.leaderEpoch()) {
             return;
@@ -148,7 +148,7 @@ final class Leading {
             tellUpTo(assigned.state().isr().stream().mapToLong(node -> stable.getOrDefault(node, 0L)).min().orElse(0));
         }
         if (reader != null) {
-            // Who has everything waits for news; others are answered at once.
+            // A follower that has caught up waits for new data. Others get a response at once.
             boolean hasAll = position.offset() == log.endOffset();
             parked.put(follower, new Parked(position, hasAll ? state.highWatermark() : -1, hasAll ? state.awaited() : -1, reader));
         }
@@ -161,7 +161,7 @@ final class Leading {
 
     void tick() {
         state.wish(now()).ifPresent(wish -> {
-            cluster.trace(replica.process.machine.id, "asks for the ISR %s in %d", wish.isr().keySet(), replica.partition);
+            cluster.trace(replica.process.machine.id, "proposes ISR %s for partition %d", wish.isr().keySet(), replica.partition);
             replica.ask(wish);
         });
         if (cluster.random.nextInt(5) == 0) {
@@ -172,7 +172,7 @@ final class Leading {
         moved();
     }
 
-    /** Tells whoever can be told something. */
+    /** Completes all producers and parked fetches that are ready. */
     private void moved() {
         cluster.touch(replica.partition);
         if (serves()) {

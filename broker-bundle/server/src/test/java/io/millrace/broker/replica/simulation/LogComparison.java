@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The shell around {@link UncleanRecovery}: asks the running replicas, and decides by the answers that come in time. */
+/** Drives {@link UncleanRecovery}: queries the running replicas and decides on the responses that arrive in time. */
 final class LogComparison {
 
     private static final long WAIT_MS = 30;

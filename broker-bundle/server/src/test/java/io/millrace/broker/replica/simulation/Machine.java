@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
-/** A machine with a disk, on which a process of the platform runs or does not. */
+/** A machine with a disk, on which a node's process may be running. */
 final class Machine {
 
     final int id;
@@ -13,14 +13,14 @@ final class Machine {
     final SimulatedLog[] logs;
     Process process;
     Uuid logDir;
-    /** What the data folder knows of the last registration. */
+    /** The epoch of the last registration, as stored in the data directory. */
     long epoch = -1;
     DataDirectory directory;
     /** Whether it runs a release that knows no metadata version. */
     boolean hasOldRelease;
-    /** How much of the metadata it has. */
+    /** The index up to which it has applied the metadata. */
     int applied;
-    /** Whether its disk was replaced or has lost records, and nobody knows yet. */
+    /** Whether its disk was replaced or has lost records, and the controller does not know yet. */
     boolean isNew;
     private long pausedUntil;
     private long slowUntil;
@@ -44,7 +44,7 @@ final class Machine {
         }
     }
 
-    /** Does something on that process, when it is not paused; nothing if it is dead. */
+    /** Runs the action on that process once it is not paused. Does nothing if the process is dead. */
     void run(Process of, Runnable what) {
         if (of != process) {
             return;
@@ -60,7 +60,7 @@ final class Machine {
         return cluster.agenda.now() < pausedUntil;
     }
 
-    /** Whether a message could be answered at once. */
+    /** Whether it could respond to a message at once. */
     boolean isAnswering() {
         return process != null && !isPaused();
     }
@@ -76,7 +76,7 @@ final class Machine {
     }
 
     void lateMetadata(long duration) {
-        cluster.trace(id, "hears nothing of metadata for %d ms", duration);
+        cluster.trace(id, "receives no metadata for %d ms", duration);
         lateUntil = cluster.agenda.now() + duration;
     }
 

@@ -3,7 +3,7 @@ package io.millrace.broker.replica.simulation;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/** Messages between nodes come late, twice, in another order, or not at all; a way can be cut in one direction. */
+/** Delays, duplicates, reorders and drops messages between nodes. A link can be cut in one direction. */
 final class Network {
 
     private final Agenda agenda;
@@ -38,7 +38,7 @@ final class Network {
         return !cut[from][to];
     }
 
-    /** @param what done by the process that is there when the message comes */
+    /** @param what runs on whichever process is running when the message arrives */
     void send(Machine from, Machine to, Consumer<Process> what) {
         if (from == to) {
             agenda.in(0, () -> to.run(what));

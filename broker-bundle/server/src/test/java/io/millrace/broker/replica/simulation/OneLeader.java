@@ -3,7 +3,7 @@ package io.millrace.broker.replica.simulation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** An epoch has one leader for ever, and one node at a time serves a partition's clients. */
+/** A leader epoch only ever has one leader, and only one node at a time serves a partition's clients. */
 final class OneLeader implements Invariant {
 
     private final Map<Integer, Map<Integer, Process>> byEpoch = new HashMap<>();

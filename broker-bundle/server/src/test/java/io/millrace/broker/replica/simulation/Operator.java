@@ -49,7 +49,7 @@ final class Operator {
         stopped = true;
     }
 
-    /** What the metadata quorum commits for these records. */
+    /** Returns the records that the metadata quorum commits for these. */
     static List<MetadataRecord> enforced(ClusterImage image, List<MetadataRecord> records, Defect defect) {
         boolean configuration = records.getFirst() instanceof MetadataRecord.TopicConfigured;
         if (configuration ? defect == Defect.ELR_OUTLIVES_MIN_ISR : defect == Defect.REPLICA_REMOVED_IN_SAME_EPOCH
@@ -107,7 +107,7 @@ final class Operator {
                 state.partitionEpoch() + 1);
     }
 
-    /** The controller's part, which goes on after the operator has stopped. */
+    /** The controller's part, which continues after the operator has stopped. */
     private void completeReassignments() {
         submit((image, _) -> Reassignment.completed(image));
         cluster.agenda.in(throttled ? 8_000 : 100, this::completeReassignments);

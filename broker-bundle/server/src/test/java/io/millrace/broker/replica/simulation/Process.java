@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The shell of one node, from a start to its end: registration, heartbeats, metadata, and the replicas. */
+/** One run of a node, from start to stop: registration, heartbeats, metadata and replicas. */
 final class Process {
 
     private static final int NOT_REGISTERED = -1;
@@ -57,12 +57,14 @@ final class Process {
         return lease.isValid(cluster.agenda.now()) || cluster.defect == Defect.LEASE_IGNORED;
     }
 
-    /** This node leads the quorum. */
+    /** Makes this node the active controller. */
     void control(SimulatedController next) {
         controller = next;
     }
 
-    /** Whether the image knows of this very process: what it says of an earlier one is no order to this one. */
+    /**
+     * Whether the image has this process's registration. Assignments for an earlier registration do not apply to it.
+     */
     boolean isKnownTo(ClusterImage image) {
         return epoch != NOT_REGISTERED && image.nodes().node(machine.id).filter(node -> node.epoch() == epoch).isPresent();
     }
@@ -98,7 +100,7 @@ final class Process {
         in(100, this::tick);
     }
 
-    /** Registers, or says that it is there. */
+    /** Registers, or sends a heartbeat. */
     private void beat() {
         long sent = cluster.agenda.now();
         if (epoch == NOT_REGISTERED) {
@@ -151,12 +153,12 @@ final class Process {
         if (beat.epoch() == epoch && live) {
             lease = lease.answered(sent, LeaseTimes.STANDARD);
         } else if (beat.epoch() == epoch && error != Errors.NONE) {
-            cluster.trace(machine.id, "is not known any more: %s", error);
+            cluster.trace(machine.id, "is no longer registered: %s", error);
             epoch = NOT_REGISTERED;
         }
     }
 
-    /** Asks whoever leads the quorum. */
+    /** Sends a request to the active controller. */
     void ask(Consumer<SimulatedController> question) {
         int leader = cluster.quorum.leader();
         if (cluster.defect == Defect.FORMER_CONTROLLER_GRANTS && cluster.random.nextInt(3) > 0) {
@@ -169,14 +171,14 @@ final class Process {
     private void send(Machine to, Consumer<SimulatedController> question) {
         SimulatedController addressed = to.process == null ? null : to.process.controller;
         cluster.network.send(machine, to, there -> {
-            // What a dead process has sent does not wait for a later controller.
+            // A request from a dead process never reaches a later controller.
             if (there.controller != null && (machine.process == this || there.controller == addressed)) {
                 question.accept(there.controller);
             }
         });
     }
 
-    /** An answer to this process, from there. */
+    /** Delivers a response from another process to this one. */
     void reply(Process from, Runnable what) {
         cluster.network.send(from.machine, machine, there -> {
             if (there == this) {

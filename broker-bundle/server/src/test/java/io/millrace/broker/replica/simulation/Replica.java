@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The shell of one partition on one node: it leads, or follows, or neither. */
+/** One partition on one node: leader, follower, or neither. */
 final class Replica {
 
-    /** So few that a log which begins anew takes its time. */
+    /** Small, so that an empty replica needs time to catch up. */
     private static final int RECORDS_AT_ONCE = 3;
 
     final Process process;
@@ -31,9 +31,9 @@ final class Replica {
     /** Whether this process knows that the log has a corrupt record. */
     private boolean isDamaged;
     private long withdrawAt;
-    /** Somebody asked while the disk was busy. */
+    /** Whether another sync was requested while the disk was busy. */
     private boolean again;
-    /** Who was not answered when this node last led, and would be forgotten by now. */
+    /** The producers that were still waiting when this node last led. A correct leader has failed them. */
     private List<Leading.Producer> left = List.of();
 
     Replica(Process process, int partition) {
@@ -150,7 +150,9 @@ final class Replica {
         return known;
     }
 
-    /** Who still waits for an offset, and would be told that it is there, whoever wrote it. */
+    /**
+     * Injects the defect that acknowledges a stale producer once its offset is committed, whichever record is there.
+     */
     void tellLeft(long highWatermark) {
         if (cluster.defect == Defect.WAITERS_OUTLIVE_LEADERSHIP) {
             left.stream().filter(producer -> producer.offset() <= highWatermark)
@@ -177,7 +179,7 @@ final class Replica {
         }
     }
 
-    /** Has everything written to stable storage. */
+    /** Writes everything to stable storage. */
     void journal() {
         int started = log.startWriting();
         again = started < 0;
@@ -197,7 +199,7 @@ final class Replica {
         }
     }
 
-    /** A leader's wish for another ISR, and the controller's answer to it. */
+    /** Sends an ISR change to the controller and handles the response. */
     void ask(IsrWish wish) {
         process.in(500, () -> answered(wish, Errors.REQUEST_TIMED_OUT));
         IsrWish asked = cluster.defect == Defect.ANY_NODE_EPOCH ? null : wish;
@@ -213,7 +215,7 @@ final class Replica {
         }
     }
 
-    /** Records from that offset on, a few at once. */
+    /** Returns a few records from that offset on. */
     List<long[]> read(long offset) {
         List<long[]> records = new ArrayList<>();
         for (long at = offset; at < Math.min(log.endOffset(), offset + RECORDS_AT_ONCE); at++) {

@@ -3,10 +3,10 @@ package io.millrace.broker.replica.simulation;
 import java.util.Map;
 import java.util.WeakHashMap;
 
-/** All replicas have the same records up to the high watermark they know. */
+/** All replicas have the same records up to their high watermarks. */
 final class ReplicasEqual implements Invariant {
 
-    /** Up to where a leader's or follower's log was compared; a follower cuts before it knows more. */
+    /** How far a leader's or follower's log was compared. A follower truncates before its high watermark advances. */
     private final Map<Object, Long> compared = new WeakHashMap<>();
 
     @Override
@@ -21,10 +21,10 @@ final class ReplicasEqual implements Invariant {
                 }
             }
         }
-        // After all were compared: what is committed by now was not when it took the place of a record that was lost.
+        // This follows all comparisons: a record that is committed now was not yet when it replaced a lost one.
         for (Machine machine : cluster.machines) {
             Leading leading = machine.process == null ? null : machine.process.replicas[partition].leading();
-            // The last records of a leader that has handed over are compared only when its successor shows them.
+            // The last records of a leader that has handed over are compared only when its successor exposes them.
             if (leading != null && !cluster.quorum.wasHandedOver(partition, leading.state().leaderEpoch())) {
                 cluster.told(partition).committed(leading.state().committed());
             }

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Plays clusters: {@code ReplicationSimulation COUNT [DEFECT]} as many seeds, from {@code -Dseed} on, {@code ReplicationSimulation seed SEED [DEFECT]} one
- * of them, with a line of all that happens.
+ * Runs the simulation. {@code ReplicationSimulation COUNT [DEFECT]} runs COUNT seeds, starting at {@code -Dseed}.
+ * {@code ReplicationSimulation seed SEED [DEFECT]} runs one seed and prints every event.
  */
 public final class ReplicationSimulation {
 
     private ReplicationSimulation() {
     }
 
-    /** @return what went wrong */
+    /** @return the violation, if there was one */
     static Optional<Violation> play(long seed, Defect defect, List<String> trace) {
         try {
             new SimulatedCluster(seed, defect, trace).run();
@@ -31,7 +31,7 @@ public final class ReplicationSimulation {
             List<String> trace = new ArrayList<>();
             Optional<Violation> violation = play(Long.parseLong(arguments[1]), defect, trace);
             trace.forEach(System.out::println);
-            System.out.println(violation.map(Throwable::getMessage).orElse("all is well"));
+            System.out.println(violation.map(Throwable::getMessage).orElse("no violation"));
             return;
         }
         long first = Seed.get();
@@ -44,6 +44,6 @@ public final class ReplicationSimulation {
                 System.out.println("seed " + seed + ": " + violation.get().getMessage());
             }
         }
-        System.out.printf("%d of %s seeds from %d on went wrong, %d s%n", found, arguments[0], first, (System.nanoTime() - began) / 1_000_000_000);
+        System.out.printf("%d of %s seeds from %d on failed, %d s%n", found, arguments[0], first, (System.nanoTime() - began) / 1_000_000_000);
     }
 }

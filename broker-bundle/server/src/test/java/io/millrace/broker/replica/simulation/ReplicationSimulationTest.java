@@ -14,7 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Clusters in all kinds of trouble, another one for each seed. {@code -Dseeds=100000} plays more of them, {@code -Dseed=N} begins with that one.
+ * Simulates one cluster with random faults per seed. {@code -Dseeds=100000} runs more seeds, {@code -Dseed=N} sets the
+ * first.
  */
 @Tag(Suite.SEEDED)
 class ReplicationSimulationTest {
@@ -33,7 +34,10 @@ class ReplicationSimulationTest {
         });
     }
 
-    /** Or else the test above would prove nothing. Always the same seeds: among others a rare defect may not show, which says nothing of the product. */
+    /**
+     * Without this, the test above would prove nothing. The seeds are fixed: other seeds may miss a rare defect, which
+     * says nothing about the product.
+     */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     @Tag(Suite.SEARCH)

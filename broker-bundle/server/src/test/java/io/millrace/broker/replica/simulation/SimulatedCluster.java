@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Some nodes with one topic, from the first start to the end of all trouble. */
+/** A cluster with one topic, from its first start until it has recovered from all faults. */
 final class SimulatedCluster {
 
     static final String TOPIC = "orders";
@@ -28,7 +28,7 @@ final class SimulatedCluster {
     final Network network;
     final SimulatedQuorum quorum;
     final List<Machine> machines = new ArrayList<>();
-    /** {@code replica.lag.time.max.ms}: messages can be on their way for longer. */
+    /** {@code replica.lag.time.max.ms}. Messages can be delayed for longer than this. */
     final long lagLimit;
     private final List<String> trace;
     private final List<Told> told = new ArrayList<>();
@@ -46,7 +46,7 @@ final class SimulatedCluster {
     private int touched;
     private boolean quiet = true;
 
-    /** @param trace gets a line of everything that happens; null if nobody reads it */
+    /** @param trace receives one line per event; null for no trace */
     SimulatedCluster(long seed, Defect defect, List<String> trace) {
         // The first numbers of a Random hardly differ between neighbouring seeds.
         this.random = new Random(new SplittableRandom(seed).split().nextLong());
@@ -56,7 +56,7 @@ final class SimulatedCluster {
         int partitions = 1 + random.nextInt(2);
         this.minIsr = 1 + random.nextInt(2);
         this.lagLimit = 300L + random.nextInt(1_000);
-        // With a generator of its own, so that it changes nothing in the other runs.
+        // The operator has its own generator, so that it does not affect runs without one.
         this.operator = seed % 2 == 0 ? null : new Operator(this, new Random(new SplittableRandom(seed).nextLong()));
         this.other = new Random(new SplittableRandom(~seed).nextLong());
         this.mixedReleases = other.nextInt(5) == 0;
@@ -74,14 +74,14 @@ final class SimulatedCluster {
         }
     }
 
-    /** @throws Violation if an invariant does not hold, or if the nodes do not agree in the end */
+    /** @throws Violation if an invariant does not hold, or if the replicas do not converge */
     void run() {
         machines.forEach(Machine::start);
         quorum.elect();
         quorum.check();
         until(() -> quorum.newest().nodes().live().size() == machines.size(), "all nodes are live");
         createTopic();
-        until(() -> state(0) != null, "there is a topic");
+        until(() -> state(0) != null, "the topic exists");
         quiet = false;
         Faults faults = new Faults(this);
         clients.start();
@@ -128,7 +128,7 @@ final class SimulatedCluster {
         long end = agenda.now() + RECOVERY_MS;
         while (!reached.getAsBoolean()) {
             if (!step(end)) {
-                throw new Violation("after " + RECOVERY_MS + " ms without faults it is not so that " + what + ": " + describe());
+                throw new Violation("after " + RECOVERY_MS + " ms without faults, this is still not true: " + what + ": " + describe());
             }
         }
     }
@@ -188,7 +188,7 @@ final class SimulatedCluster {
         return diskFaults != null;
     }
 
-    /** Which release a node starts with. Without faults nobody goes back to the old one. */
+    /** Chooses the release that a node starts with. There are no rollbacks once the faults have stopped. */
     boolean startsOldRelease(Machine machine) {
         boolean first = agenda.now() == 0;
         return mixedReleases && (first ? machine.id > 0 && other.nextBoolean() || machine.id == 1 : !quiet && other.nextInt(4) == 0 && !machine.isNew);
@@ -206,13 +206,13 @@ final class SimulatedCluster {
         return told.get(partition);
     }
 
-    /** By the newest metadata; null before there is any. */
+    /** Returns the partition's state in the latest metadata; null before the topic exists. */
     PartitionState state(int partition) {
         ClusterImage newest = quorum.newest();
         return newest.topic(TOPIC).map(topic -> newest.partition(topic, partition)).orElse(null);
     }
 
-    /** Something may have changed, so that the invariants are to be asked. */
+    /** Marks a partition as possibly changed, so that its invariants are checked. */
     void touch(int partition) {
         touched |= 1 << partition;
     }
@@ -226,12 +226,12 @@ final class SimulatedCluster {
         return state(0) != null;
     }
 
-    /** Whether no faults are played. */
+    /** Whether fault injection is off. */
     boolean isQuiet() {
         return quiet;
     }
 
-    /** The controller may dial a node whose connection broke, and nobody listens. */
+    /** The controller may dial a node whose connection broke, and find its port closed. */
     void mayNoticeDeath(Machine dead) {
         long epoch = dead.epoch;
         if (random.nextBoolean() && quorum.leader() >= 0 && quorum.leader() != dead.id) {

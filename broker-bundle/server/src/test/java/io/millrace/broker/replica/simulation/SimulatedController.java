@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The shell around a {@link Controller}: one decision after the other, each committed before the next. */
+/** Drives a {@link Controller}. Each decision is committed before the next one is made. */
 final class SimulatedController {
 
     private record Request(Function<Controller, Decision> question, Consumer<Decision> answer) {
@@ -104,11 +104,14 @@ final class SimulatedController {
         }
     }
 
-    /** The decision was refused, since another node had changed something that has nothing to do with it. */
+    /**
+     * Simulates a commit that was rejected because of an unrelated change by another node. The retry must decide the
+     * same.
+     */
     private Decision again(Request request, Decision refused) {
         Decision decision = request.question.apply(controller);
         if (!decision.equals(refused)) {
-            throw new Violation("the controller counts on " + refused + ", which was refused, and decides on " + decision);
+            throw new Violation("the controller relies on " + refused + ", which was rejected, and now decides " + decision);
         }
         return decision;
     }
@@ -128,7 +131,7 @@ final class SimulatedController {
         });
         process.in(400, () -> {
             if (!done[0] && cluster.quorum.isLedBy(this)) {
-                // Nobody knows whether the records are in force: a new controller begins with what there is.
+                // It is unknown whether the records were committed. A new controller starts from the committed state.
                 cluster.quorum.elect();
             }
             done[0] = true;

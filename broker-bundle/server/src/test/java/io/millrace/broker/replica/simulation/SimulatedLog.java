@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A log with two ends: what a process wrote, and what is on stable storage. Each record is a number that no other record has. */
+/** A log with two end offsets: written, and on stable storage. Each record is a unique number. */
 final class SimulatedLog implements ReplicaLog {
 
     private long[] records = new long[64];
@@ -17,17 +17,17 @@ final class SimulatedLog implements ReplicaLog {
     private final TreeMap<Integer, Long> starts = new TreeMap<>();
     private int end;
     private int journaled;
-    /** What the disk is busy with: everything before is there when it is done. */
+    /** The end offset of the sync in progress. */
     private int writing;
-    /** A cut makes what is being written void. */
+    /** Counts truncations. A truncation invalidates the sync in progress. */
     private int cuts;
-    /** As the node's checkpoint has it. */
+    /** The checkpointed high watermark. */
     private long highWatermark;
     /** The offset of a record that cannot be read; -1 if there is none. */
     private long corrupt = -1;
-    /** Whether that record is missing, which a start notices, rather than changed, which only a read does. */
+    /** True if that record is missing, which startup detects. False if it is altered, which only a read detects. */
     private boolean hole;
-    /** Records that were cut and are still in the journal; with their epochs. */
+    /** Truncated records that are still in the journal, with their epochs. */
     private final TreeMap<Integer, long[]> cut = new TreeMap<>();
 
     @Override
@@ -60,7 +60,7 @@ final class SimulatedLog implements ReplicaLog {
         return new EpochEnd(floor == null ? epoch : floor.getKey(), higher == null ? end : higher.getValue());
     }
 
-    /** Rises whenever the log may have lost records. */
+    /** Increases whenever the log may have lost records. */
     int cuts() {
         return cuts;
     }
@@ -81,7 +81,7 @@ final class SimulatedLog implements ReplicaLog {
         highWatermark = known;
     }
 
-    /** A leader of that epoch begins here. */
+    /** Starts a leader epoch at the log end offset. */
     void lead(int epoch) {
         if (epoch > latestEpoch()) {
             starts.values().removeIf(start -> start >= end);
@@ -114,7 +114,7 @@ final class SimulatedLog implements ReplicaLog {
         cuts++;
     }
 
-    /** @return what {@link #written} needs; -1 if there is nothing to write or the disk is busy */
+    /** @return the token for {@link #written}; -1 if there is nothing to write or the disk is busy */
     int startWriting() {
         if (writing > journaled || end == journaled) {
             return -1;
@@ -130,7 +130,7 @@ final class SimulatedLog implements ReplicaLog {
         }
     }
 
-    /** The process died. The system has what it wrote, and the next process makes sure of it. */
+    /** Simulates a process crash. The operating system keeps what was written, and the next process syncs it. */
     void recover() {
         for (long[] back = cut.get(end); back != null; back = cut.get(end)) {
             append(back[0], Math.max((int) back[1], latestEpoch()));
@@ -141,7 +141,7 @@ final class SimulatedLog implements ReplicaLog {
         cuts++;
     }
 
-    /** @return whether records are gone */
+    /** @return whether records were lost */
     boolean losePower(Random random) {
         int before = end;
         end = journaled + (end > journaled ? random.nextInt(end - journaled + 1) : 0);
@@ -181,7 +181,7 @@ final class SimulatedLog implements ReplicaLog {
         return corrupt;
     }
 
-    /** Becomes what a crash would leave of the other log. */
+    /** Replaces this log with what a crash would leave of the other one. */
     void restore(SimulatedLog other) {
         clear();
         for (int offset = 0; offset < other.end; offset++) {

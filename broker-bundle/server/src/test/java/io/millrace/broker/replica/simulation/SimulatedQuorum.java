@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
- * The metadata as one ordered list. Who leads the quorum appends to it, and hears of it late, or never: then the records may be in force or not. Raft's
- * own ways are not played.
+ * The metadata log as one ordered list. The quorum's leader appends to it and learns of the commit late or never; in
+ * that case the records may or may not be committed. Raft itself is not simulated.
  */
 final class SimulatedQuorum {
 
@@ -52,12 +52,12 @@ final class SimulatedQuorum {
         return leader;
     }
 
-    /** A leader has a lease of the quorum, and no other is elected before its end. */
+    /** The quorum's leader holds a lease, and no other leader is elected before it expires. */
     boolean isLedBy(SimulatedController controller) {
         return controller.term == term;
     }
 
-    /** Looks every now and then whether the leader has a majority. */
+    /** Periodically checks whether the leader has a majority. */
     void check() {
         long now = cluster.agenda.now();
         if (hasLeader()) {
@@ -68,7 +68,7 @@ final class SimulatedQuorum {
         cluster.agenda.in(100, this::check);
     }
 
-    /** Another node, or the same one anew, takes over. What the last one was about to append gets there before, or never. */
+    /** Elects a leader, possibly the same node. The previous leader's pending append is committed first, or never. */
     void elect() {
         Append last = pending;
         pending = null;
@@ -130,8 +130,9 @@ final class SimulatedQuorum {
     }
 
     /**
-     * Whether that leadership was ended while its node had a lease, by a reassignment or a preferred election. The node serves until it hears of
-     * that, as in Kafka, and may return an old end offset; it cannot commit without its successor.
+     * Whether a reassignment or a preferred leader election ended that leader epoch while its node had a lease. As in
+     * Kafka, the node serves until it learns of that, and may return a stale end offset. It cannot commit without its
+     * successor.
      */
     boolean wasHandedOver(int partition, int leaderEpoch) {
         return handedOver.contains(List.of(partition, leaderEpoch));

@@ -2,17 +2,17 @@ package io.millrace.broker.replica.simulation;
 
 import java.util.Arrays;
 
-/** What clients were told of one partition, by any node. */
+/** Everything that clients have observed of one partition, on any node. */
 final class Told {
 
     private static final long NOTHING = 0;
 
     private final int partition;
     private long[] acknowledged = new long[64];
-    /** Their offsets, in the order in which producers were told. */
+    /** The offsets of the acknowledged records, in the order of acknowledgement. */
     private long[] told = new long[64];
     private int count;
-    /** What consumers could read. */
+    /** The records that consumers could read. */
     private long[] visible = new long[64];
     private int visibleEnd;
     private long latest;
@@ -41,25 +41,26 @@ final class Told {
         return told[number];
     }
 
-    /** The record of which a producer was told that it is at that offset. */
+    /** Returns the record that was acknowledged at that offset. */
     long acknowledged(long offset) {
         return acknowledged[(int) offset];
     }
 
-    /** Power was lost, and with it records that nobody had brought to stable storage. Consumers may have seen them. */
+    /** Notes that a power loss destroyed records that were not on stable storage. Consumers may have seen them. */
     void unwrittenLost() {
         hasLostUnwritten = true;
     }
 
-    /** A leader has committed up to there. */
+    /** Notes that a leader has committed up to that offset. */
     void committed(long offset) {
         committed = Math.max(committed, offset);
     }
 
     /**
-     * Any replica that knows that a record can be read has the same one.
+     * Checks that all replicas expose the same record at an offset.
      *
-     * @param isNewest whether the replica knows the latest leader: one that does not still shows what could be read before power was lost
+     * @param isNewest whether the replica knows the latest leader; if not, it may still expose records from before a
+     *     power loss
      */
     void visible(long offset, long record, boolean isNewest, String where) {
         visible = longEnough(visible, offset);
@@ -77,14 +78,14 @@ final class Told {
         visibleEnd = Math.max(visibleEnd, (int) offset + 1);
     }
 
-    /** What the next consumer must be told at least. */
+    /** Returns the lowest latest offset that the next consumer may be given. */
     long latest() {
         return hasLostUnwritten ? Math.min(latest, committed) : latest;
     }
 
     void latest(long offset, long atLeast, String where) {
         if (offset < (hasLostUnwritten ? Math.min(atLeast, committed) : atLeast)) {
-            throw new Violation(where + ", partition " + partition + ": tells a consumer of the end " + offset + ", another was told of " + atLeast);
+            throw new Violation(where + ", partition " + partition + ": returns latest offset " + offset + ", but an earlier consumer got " + atLeast);
         }
         latest = Math.max(latest, offset);
     }

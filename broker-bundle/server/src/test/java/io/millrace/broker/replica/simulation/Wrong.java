@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/** Wishes as they would be granted if nobody compared. */
+/** Rewrites requests and records to inject a {@link Defect}, as if a validation were missing. */
 final class Wrong {
 
     private Wrong() {
@@ -34,7 +34,7 @@ final class Wrong {
         return new IsrWish(wish.topic(), wish.index(), wish.leader(), now.get(wish.leader()), wish.leaderEpoch(), wish.partitionEpoch(), now);
     }
 
-    /** The nodes as if a node were the same one for ever. */
+    /** Returns the nodes as if a node kept its epoch across registrations. */
     static ClusterNodes withoutEpochs(ClusterNodes nodes) {
         List<MetadataRecord> records = new ArrayList<>();
         for (NodeImage node : nodes.all()) {
@@ -44,7 +44,7 @@ final class Wrong {
         return ClusterImage.EMPTY.with(records).nodes();
     }
 
-    /** The registration as a controller would see it that believes a node which reports no loss. */
+    /** Returns the registration as seen by a controller that trusts any node that reports no loss. */
     static Registration trusted(Registration asked, ClusterImage image, Defect defect) {
         if (defect != Defect.CRASHED_LOG_TRUSTED && defect != Defect.RESTORE_NOT_NOTICED) {
             return asked;

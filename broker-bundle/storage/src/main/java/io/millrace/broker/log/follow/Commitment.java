@@ -1,16 +1,21 @@
 package io.millrace.broker.log.follow;
 
 /**
- * Port: when records of a log are committed that others have, too. A log without one is the only copy, and what is on its disk is committed.
- * Thread-safe.
+ * Port: decides when the records of a replicated log are committed. A log without one is the only copy, and its records
+ * are committed once they are on disk. Thread-safe.
  */
 public interface Commitment {
 
-    /** Asked before a client's record is written that is to be committed. @throws org.apache.kafka.common.errors.NotEnoughReplicasException if that cannot be now */
+    /**
+     * Called before a client's record with {@code acks=all} is written.
+     *
+     * @throws org.apache.kafka.common.errors.NotEnoughReplicasException if the ISR is too small
+     */
     void check();
 
     /**
-     * Whether the high watermark has reached all that consumers of former leaders may have read (KIP-207): before that nobody can tell them where the log ends.
+     * Whether the high watermark covers all that consumers may have read from previous leaders (KIP-207). Until then,
+     * the latest offset must not be returned to them.
      */
     boolean knowsEnd();
 
@@ -19,21 +24,26 @@ public interface Commitment {
         return false;
     }
 
-    /** Records were appended, or were there already. @param awaited whether somebody will ask for them to be committed */
+    /**
+     * Called after an append, even of duplicates.
+     *
+     * @param awaited whether a producer will wait for the records to be committed
+     */
     void appended(boolean awaited);
 
     /**
      * Blocks until everything before the offset is committed.
      *
-     * @throws org.apache.kafka.common.errors.NotLeaderOrFollowerException if the leadership ended before: then it is unknown what becomes of it
+     * @throws org.apache.kafka.common.errors.NotLeaderOrFollowerException if leadership ends first; the records may or
+     *     may not survive
      */
     void await(long offset) throws InterruptedException;
 
     /**
-     * Has {@code then} run, once, as soon as {@link #await} returns or throws at once.
+     * Runs a callback once, as soon as {@link #await} would no longer block.
      *
-     * @param then run by any thread, maybe before this returns: quick, does not block
-     * @return false if it does so already; then nothing is run
+     * @param then runs on any thread, possibly before this method returns; must be quick and must not block
+     * @return false if {@link #await} already would not block; the callback is then not run
      */
     boolean whenCommitted(long offset, Runnable then);
 }

@@ -12,29 +12,30 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Batches as the leader has them in its log, which a follower stores as they are: it asks of them only that they are whole and follow what it has. Offsets may
- * be missing, and batches be empty, where the leader's log was compacted. Immutable; decides only.
+ * Batches from the leader's log, which a follower stores unchanged. They only have to be intact and to follow the
+ * follower's log end. Offsets may be missing and batches may be empty where the leader's log was compacted. Immutable
+ * and free of I/O.
  *
- * @param records      whole batches of one leader epoch
- * @param baseOffset   of the first batch
- * @param nextOffset   behind the last batch
- * @param maxTimestamp of the records
+ * @param records whole batches of one leader epoch
+ * @param baseOffset the base offset of the first batch
+ * @param nextOffset the offset after the last batch
+ * @param maxTimestamp the largest timestamp of the records
  */
 public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOffset, long maxTimestamp, int leaderEpoch) {
 
     /**
-     * Takes what was fetched apart where the leader epoch changes, and where it would be too much for one segment.
+     * Splits fetched records where the leader epoch changes, and where they would not fit into one segment.
      *
-     * @param end       where the follower's log ends
-     * @param epoch     the latest leader epoch that it knows
-     * @param mostBytes that belong together, unless a single batch has more
-     * @throws CorruptRecordException if a batch is damaged
-     * @throws InvalidRecordException if the first batch cannot follow: the log has to be cut first
+     * @param end the follower's log end offset
+     * @param epoch the follower's latest leader epoch
+     * @param mostBytes the maximum size of a group, unless a single batch is larger
+     * @throws CorruptRecordException if a batch is corrupt
+     * @throws InvalidRecordException if the first batch does not follow the log, which must be truncated first
      */
     public static List<LeaderBatches> of(TopicPartition partition, MemoryRecords fetched, long end, int epoch, int mostBytes) {
         if (fetched.validBytes() != fetched.sizeInBytes()) {
-            throw new CorruptRecordException(partition + ": of " + fetched.sizeInBytes() + " bytes of the leader's log only " + fetched.validBytes()
-                    + " hold whole record batches");
+            throw new CorruptRecordException(partition + ": of " + fetched.sizeInBytes() + " bytes from the leader, only " + fetched.validBytes()
+                    + " are complete record batches");
         }
         List<LeaderBatches> all = new ArrayList<>(1);
         int from = 0;
@@ -63,9 +64,9 @@ public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOff
     }
 
     /**
-     * Where a follower's log has to begin whose leader's begins at the offset, but within a batch: records before it were deleted by request.
+     * Finds where a follower's log must start if DeleteRecords has moved the leader's log start offset into a batch.
      *
-     * @return the first offset of that batch; empty if one begins at the offset or behind it
+     * @return the base offset of that batch; empty if the first batch starts at or after the offset
      */
     public static OptionalLong startWithin(MemoryRecords fetched, long offset) {
         for (RecordBatch first : fetched.batches()) {
@@ -76,16 +77,16 @@ public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOff
 
     private static void check(TopicPartition partition, RecordBatch batch, long next, int epoch) {
         if (batch.magic() != RecordBatch.MAGIC_VALUE_V2) {
-            throw new InvalidRecordException(partition + ": the leader sent a batch of magic " + batch.magic() + ", its log must be in today's format");
+            throw new InvalidRecordException(partition + ": the leader sent a batch with magic " + batch.magic() + "; its log must be in record format v2");
         }
         batch.ensureValid();
         if (batch.baseOffset() < next || batch.lastOffset() < batch.baseOffset()) {
-            throw new InvalidRecordException(partition + ": the leader sent offsets " + batch.baseOffset() + " to " + batch.lastOffset() + ", expected some from "
+            throw new InvalidRecordException(partition + ": the leader sent offsets " + batch.baseOffset() + " to " + batch.lastOffset() + ", expected offsets from "
                     + next + " on");
         }
         if (batch.partitionLeaderEpoch() < epoch) {
-            throw new InvalidRecordException(partition + ": the leader sent offset " + batch.baseOffset() + " of its epoch " + batch.partitionLeaderEpoch()
-                    + ", this log knows epoch " + epoch + " already: it must be cut to what both have");
+            throw new InvalidRecordException(partition + ": the leader sent offset " + batch.baseOffset() + " with leader epoch " + batch.partitionLeaderEpoch()
+                    + ", but this log already has epoch " + epoch + "; it must be truncated to the common prefix");
         }
     }
 

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** What a log keeps and does because it is one of several replicas. Thread-safe. */
+/** The state and operations that a log needs as one of several replicas. Thread-safe. */
 public interface ReplicaStorage {
 
     /** The high watermark that the last process stored, at most the log's end; 0 if there is none. */
@@ -16,10 +16,10 @@ public interface ReplicaStorage {
     /** The first offset from which records may be missing or corrupt; empty if no damage is known. */
     OptionalLong damagedFrom();
 
-    /** The log has to be copied again from that offset on. */
+    /** Marks the log as damaged: it must be copied again from that offset on. */
     void markDamaged(long offset);
 
-    /** Has {@code listener} run whenever damage is found. It must not block. */
+    /** Sets the listener that runs whenever damage is found. It must not block. */
     void onDamage(Runnable listener);
 
     /**
@@ -34,7 +34,7 @@ public interface ReplicaStorage {
 
     /**
      * Truncates the log to before the damage, so that it can follow a leader from there. The removed segments are kept
-     * until {@link #repaired}. Only for a replica that is not counted on to have any record.
+     * until {@link #repaired}. Only for a replica that the controller does not rely on for any record.
      *
      * @throws org.apache.kafka.common.errors.KafkaStorageException if that is not possible now
      */

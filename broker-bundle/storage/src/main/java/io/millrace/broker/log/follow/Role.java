@@ -3,16 +3,19 @@ package io.millrace.broker.log.follow;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 
-/** What this node does with a log: keep the only copy, lead or follow. Changed with the log's lock for appending held; seen by any thread. */
+/**
+ * This node's role for a log: only copy, leader or follower. It implements leader fencing for appends: a write in an
+ * old leader epoch is rejected. Changed with the log's append lock held; read by any thread.
+ */
 public final class Role {
 
     private static final int NOBODY = Integer.MAX_VALUE;
-    /** Of whoever still waits when this node follows. */
+    /** Fails the requests that still wait when this node has become a follower. */
     private static final Commitment OVER = new Commitment() {
 
         @Override
         public void check() {
-            // Whoever writes is refused.
+            // The leader epoch check rejects the write.
         }
 
         @Override
@@ -27,12 +30,12 @@ public final class Role {
 
         @Override
         public void appended(boolean awaited) {
-            // By the leader's will.
+            // Only the leader decides what is committed.
         }
 
         @Override
         public void await(long offset) {
-            throw new NotLeaderOrFollowerException("this node does not lead the partition any more; it is unknown what becomes of records before offset " + offset);
+            throw new NotLeaderOrFollowerException("this node no longer leads the partition, so it is unknown whether records were committed before offset " + offset);
         }
 
         @Override
@@ -44,7 +47,7 @@ public final class Role {
     private int leastEpoch;
     private volatile Commitment commitment;
 
-    /** @param with null if there are no other copies */
+    /** @param with null if there are no other replicas */
     public void lead(int epoch, Commitment with) {
         leastEpoch = epoch;
         commitment = with;
@@ -55,14 +58,18 @@ public final class Role {
         commitment = OVER;
     }
 
-    /** To be asked with the lock held, before anything is written. @throws NotLeaderOrFollowerException if the epoch is of a leadership that is over */
+    /**
+     * Must be called with the lock held, before any write.
+     *
+     * @throws NotLeaderOrFollowerException if the leader epoch is fenced
+     */
     public void check(TopicPartition partition, int epoch) {
         if (epoch < leastEpoch) {
-            throw new NotLeaderOrFollowerException(partition + ": this node's leadership in epoch " + epoch + " is over");
+            throw new NotLeaderOrFollowerException(partition + ": leader epoch " + epoch + " is fenced; this node no longer leads in it");
         }
     }
 
-    /** @return null if there are no other copies */
+    /** @return null if there are no other replicas */
     public Commitment commitment() {
         return commitment;
     }

@@ -3,34 +3,39 @@ package io.millrace.broker.log.journal;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Which new bytes of a log are for the journal, and which are synced in the log's own file only. Whoever waits for a record hears of it sooner through the
- * journal, since its writes do not wait for what the file system does besides. But the disk writes every byte twice. While it keeps up, that is no
- * matter. When round after round is large, it does not, and then large batches are written once, as long as few logs wait for their sync.
+ * Decides whether new bytes of a log go through the journal or are only synced in the log's own segment. The journal
+ * acknowledges sooner, because its writes do not wait for other file system work, but the disk writes every byte twice.
+ * That does not matter while the disk keeps up. Many large rounds in a row show that it does not. Large batches then
+ * bypass the journal, as long as few logs wait for an fsync.
  *
- * <p>Changed by whoever writes the journal, asked by anybody.
+ * <p>Changed by the journal's writer, read by any thread.
  */
 final class LargeBatches {
 
-    /** From so many bytes of a log on, an fsync takes about as long as writing them a second time. */
+    /** From this size on, an fsync takes about as long as writing the bytes a second time. */
     static final int LARGE_BYTES = 48 * 1024;
-    /** A round that gathers so much while the one before it is written: the disk is slower than what arrives. */
+    /**
+     * A round that collects this much while the previous one is written shows that the disk is slower than the input.
+     */
     static final int CROWDED_BYTES = 256 * 1024;
-    /** It is not if that happens now and then. */
+    /** The disk counts as saturated only after this many such rounds in a row. */
     static final int CROWDED_ROUNDS = 8;
-    /** So much is written once, then the journal gets all again, to see whether the disk keeps up. */
+    /**
+     * After this many bytes have bypassed the journal, it takes everything again, to probe whether the disk keeps up.
+     */
     static final long WRITTEN_ONCE_BYTES = 1024 * 1024 * 1024;
-    /** With more logs that wait to be synced, one write for all of them is better. */
+    /** If more logs than this wait for an fsync, one journal write for all of them is faster. */
     static final int FEW_SYNCS = 8;
 
     private int crowdedRounds;
     private final AtomicLong left = new AtomicLong();
 
-    /** @param waiting logs that wait to be synced in their own files */
+    /** @param waiting the number of logs that wait for an fsync of their own segments */
     boolean isForJournal(long bytes, int waiting) {
         return bytes < LARGE_BYTES || left.get() <= 0 || waiting > FEW_SYNCS;
     }
 
-    /** The journal did not take so many bytes of a log. */
+    /** Records that this many bytes of a log bypassed the journal. */
     void writtenOnce(long bytes) {
         left.addAndGet(-bytes);
     }

@@ -47,7 +47,7 @@ class LargeBatchesTest {
         assertThat(batches.isForJournal(LARGE, 0)).isFalse();
     }
 
-    /** A disk that hesitates now and then keeps up. */
+    /** A disk with occasional stalls still counts as keeping up. */
     @Test
     void roundsThatAreLargeNowAndThenChangeNothing() {
         long seed = Seed.get();
