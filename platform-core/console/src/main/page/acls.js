@@ -2,10 +2,10 @@
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {keyed} from './lib/lit-html/directives/keyed.js';
-import {askFor} from './dialog.js';
+import {openDialog} from './dialog.js';
 import {redraw} from './draw.js';
-import {some} from './figures.js';
-import {ask} from './platform.js';
+import {plural} from './figures.js';
+import {request} from './platform.js';
 import {matches, table} from './table.js';
 
 export const ACLS = 'console/data/acls';
@@ -20,48 +20,48 @@ const OPERATIONS = {
   USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS'],
 };
 
-/** As kafka-acls.sh takes them: DescribeConfigs. */
-const spelled = constant => constant.toLowerCase().replace(/(?:^|_)(.)/g, (_, letter) => letter.toUpperCase());
+/** Formats a constant as kafka-acls.sh spells it, such as DescribeConfigs. */
+const displayName = constant => constant.toLowerCase().replace(/(?:^|_)(.)/g, (_, letter) => letter.toUpperCase());
 
 const COLUMNS = [
   {title: 'Principal', kind: 'name', value: acl => acl.principal},
-  {title: 'Permission', value: acl => spelled(acl.permission), cell: acl => html`<span class="state ${acl.permission === 'DENY' ? 'bad' : 'good'}">${spelled(acl.permission)}</span>`},
-  {title: 'Operation', value: acl => spelled(acl.operation)},
-  {title: 'Resource type', value: acl => spelled(acl.resource_type)},
+  {title: 'Permission', value: acl => displayName(acl.permission), cell: acl => html`<span class="state ${acl.permission === 'DENY' ? 'bad' : 'good'}">${displayName(acl.permission)}</span>`},
+  {title: 'Operation', value: acl => displayName(acl.operation)},
+  {title: 'Resource type', value: acl => displayName(acl.resource_type)},
   {title: 'Resource name', kind: 'name', value: acl => acl.resource_name},
-  {title: 'Pattern', value: acl => spelled(acl.pattern_type)},
+  {title: 'Pattern', value: acl => displayName(acl.pattern_type)},
   {title: 'Host', value: acl => acl.host},
 ];
 
-const described = acl => `${spelled(acl.permission)} ${acl.principal} to ${spelled(acl.operation)} ${spelled(acl.resource_type)} ${
+const describe = acl => `${displayName(acl.permission)} ${acl.principal} to ${displayName(acl.operation)} ${displayName(acl.resource_type)} ${
   acl.pattern_type === 'PREFIXED' ? 'prefix ' : ''}${acl.resource_name}${acl.host === '*' ? '' : ` from ${acl.host}`}`;
 
 export const matchingAcls = acls => acls.filter(acl => matches(...COLUMNS.map(column => column.value(acl))));
 
-/** @param {(() => Promise<void>)|null} changed null if they are read-only */
-export function aclTable(acls, changed) {
-  const actions = {title: 'Actions', cell: acl => html`<button class="small risky" aria-label="Delete ACL: ${described(acl)}" @click=${() => deleteAcl(acl, changed)}>Delete</button>`};
-  return table(changed ? [...COLUMNS, actions] : COLUMNS, acls, {name: 'acls', key: acl => JSON.stringify(acl)});
+/** @param {(() => Promise<void>)|null} changed null if the ACLs are read-only */
+export function aclTable(acls, onChange) {
+  const actions = {title: 'Actions', cell: acl => html`<button class="small risky" aria-label="Delete ACL: ${describe(acl)}" @click=${() => deleteAcl(acl, onChange)}>Delete</button>`};
+  return table(onChange ? [...COLUMNS, actions] : COLUMNS, acls, {name: 'acls', key: acl => JSON.stringify(acl)});
 }
 
-function deleteAcl(acl, changed) {
-  askFor({
-    title: 'Delete this ACL?', act: 'Delete', isRisky: true, body: () => html`<p class="long">${described(acl)}</p>`,
+function deleteAcl(acl, onChange) {
+  openDialog({
+    title: 'Delete this ACL?', submitLabel: 'Delete', isDestructive: true, body: () => html`<p class="long">${describe(acl)}</p>`,
     action: async () => {
-      await ask('DELETE', `${ACLS}?${new URLSearchParams(acl)}`);
-      await changed();
+      await request('DELETE', `${ACLS}?${new URLSearchParams(acl)}`);
+      await onChange();
       return 'ACL deleted.';
     },
   });
 }
 
-const options = constants => constants.map(constant => html`<option value=${constant}>${spelled(constant)}</option>`);
+const options = constants => constants.map(constant => html`<option value=${constant}>${displayName(constant)}</option>`);
 
-/** @param {string[]} users to suggest */
-export function createAcl(users, changed) {
+/** @param {string[]} users the suggestions for the principal */
+export function createAcl(users, onChange) {
   let type = 'TOPIC';
-  askFor({
-    title: 'Create ACL', act: 'Create',
+  openDialog({
+    title: 'Create ACL', submitLabel: 'Create',
     body: () => html`<label>Principal <input name="principal" required list="principals" placeholder="User:ann" autocomplete="off" spellcheck="false" autofocus></label>
       <datalist id="principals">${users.map(user => html`<option value="User:${user}"></option>`)}</datalist>
       <div class="pair"><label>Permission <select name="permission">${options(['ALLOW', 'DENY'])}</select></label>
@@ -74,7 +74,7 @@ export function createAcl(users, changed) {
         <label>Resource name <input name="resource_name" required placeholder="* for all" autocomplete="off" spellcheck="false"></label>
         <label>Pattern <select name="pattern_type">${options(['LITERAL', 'PREFIXED'])}</select></label></div>`}
       <fieldset><legend>Operations</legend>${keyed(type, [...OPERATIONS[type], 'ALL'].map(operation => html`<label class="switch">
-        <input type="checkbox" name="operation" value=${operation}> ${spelled(operation)}</label>`))}</fieldset>
+        <input type="checkbox" name="operation" value=${operation}> ${displayName(operation)}</label>`))}</fieldset>
       <p class="hint">A consumer needs Read on its topics and on its group; a producer needs Write. Deny wins over Allow.</p>`,
     action: async form => {
       const operations = form.getAll('operation');
@@ -84,9 +84,9 @@ export function createAcl(users, changed) {
       const name = form.get('principal').trim();
       const acl = {principal: name.includes(':') ? name : `User:${name}`, host: form.get('host').trim(), permission: form.get('permission'), resource_type: type,
         resource_name: form.get('resource_name')?.trim() ?? CLUSTER, pattern_type: form.get('pattern_type') ?? 'LITERAL'};
-      await ask('POST', ACLS, {acls: operations.map(operation => ({...acl, operation}))});
-      await changed();
-      return `${some(operations.length, 'ACL')} created.`;
+      await request('POST', ACLS, {acls: operations.map(operation => ({...acl, operation}))});
+      await onChange();
+      return `${plural(operations.length, 'ACL')} created.`;
     },
   });
 }

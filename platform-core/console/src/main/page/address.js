@@ -1,11 +1,11 @@
-/** The part of the URL after #: a path that names the page, and parameters for its search and sorting. So every view can be bookmarked and shared. */
+/** The URL fragment: a path that selects the page, and search and sort parameters. It makes every view linkable. */
 
 function split() {
-  const at = location.hash.indexOf('?');
-  return at < 0 ? [location.hash, ''] : [location.hash.slice(0, at), location.hash.slice(at + 1)];
+  const index = location.hash.indexOf('?');
+  return index < 0 ? [location.hash, ''] : [location.hash.slice(0, index), location.hash.slice(index + 1)];
 }
 
-function decoded(segment) {
+function decode(segment) {
   try {
     return decodeURIComponent(segment);
   } catch {
@@ -13,24 +13,24 @@ function decoded(segment) {
   }
 }
 
-export const segments = () => split()[0].replace(/^#\/?/, '').split('/').filter(Boolean).map(decoded);
+export const segments = () => split()[0].replace(/^#\/?/, '').split('/').filter(Boolean).map(decode);
 
-/** Empty if it is not there. */
+/** Returns an empty string if the parameter is absent. */
 export const parameter = name => new URLSearchParams(split()[1]).get(name) ?? '';
 
 /**
  * Changes the URL without loading the page again.
  *
  * @param {Object<string, string>} changes an empty value removes the parameter
- * @param {boolean} isStep whether the browser's Back button returns to the URL of before
+ * @param {boolean} addsHistoryEntry whether the browser's Back button returns to the previous URL
  */
-export function setParameters(changes, isStep = false) {
+export function setParameters(changes, addsHistoryEntry = false) {
   const [path, before] = split();
   const parameters = new URLSearchParams(before);
   Object.entries(changes).forEach(([name, value]) => value === '' ? parameters.delete(name) : parameters.set(name, value));
   const after = parameters.toString();
   if (after !== new URLSearchParams(before).toString()) {
-    history[isStep ? 'pushState' : 'replaceState'](null, '', (path || '#/') + (after ? `?${after}` : ''));
+    history[addsHistoryEntry ? 'pushState' : 'replaceState'](null, '', (path || '#/') + (after ? `?${after}` : ''));
   }
 }
 

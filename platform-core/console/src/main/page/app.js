@@ -1,4 +1,4 @@
-/** The console: which place of it is open, and what stands around it. */
+/** The console's entry point: routing, navigation and the page frame. */
 
 import {html, nothing, render} from './lib/lit-html/lit-html.js';
 import {ref} from './lib/lit-html/directives/ref.js';
@@ -6,28 +6,28 @@ import {keyed} from './lib/lit-html/directives/keyed.js';
 import {Access} from './access.js';
 import {segments} from './address.js';
 import {Connector, Connectors} from './connectors.js';
-import {dialog, saying} from './dialog.js';
-import {drawnBy, redraw} from './draw.js';
-import {onTurn} from './drawing.js';
+import {dialog, toast} from './dialog.js';
+import {setRenderer, redraw} from './draw.js';
+import {onResize} from './drawing.js';
 import {Flow} from './flow.js';
 import {ConnectorForm, NewConnector} from './form.js';
 import {Group, Groups} from './groups.js';
 import {Job, Jobs} from './jobs.js';
 import {Message} from './message.js';
-import {awaySince} from './platform.js';
+import {unreachableSince} from './platform.js';
 import {Copies} from './copies.js';
 import {Plugin, Plugins} from './plugins.js';
-import {who} from './session.js';
+import {userMenu} from './session.js';
 import {Topic, Topics} from './topics.js';
 import {empty} from './view.js';
 
-const PLACES = {'': 'Flow', topics: 'Topics', groups: 'Consumers', connectors: 'Connectors', copies: 'Copies', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
+const PAGES = {'': 'Flow', topics: 'Topics', groups: 'Consumers', connectors: 'Connectors', copies: 'Copies', jobs: 'Jobs', plugins: 'Plugins', access: 'Users & ACLs',
   nodes: 'Nodes'};
 
 let view = {draw: () => nothing, close: () => {}};
-let place = [];
+let route = [];
 
-/** @param {string[]} parts of the address behind # */
+/** @param {string[]} parts the path segments of the URL fragment */
 async function viewAt([kind = '', name, part, partition, offset]) {
   switch (kind) {
     case '': return new Flow();
@@ -40,50 +40,50 @@ async function viewAt([kind = '', name, part, partition, offset]) {
     case 'copies': return new Copies();
     case 'plugins': return name === undefined ? new Plugins() : new Plugin(name);
     case 'access': return new Access();
-    // Charts are loaded by those who look at them.
+    // The chart library is loaded only for this page.
     case 'nodes': return new (await import('./nodes.js')).Nodes();
-    default: return {draw: () => empty(`There is nothing at #/${kind}.`), close: () => {}};
+    default: return {draw: () => empty(`Page not found: #/${kind}`), close: () => {}};
   }
 }
 
-async function go() {
-  const before = place;
-  place = segments();
+async function navigate() {
+  const before = route;
+  route = segments();
   view.close();
-  const here = place;
-  const next = await viewAt(here);
-  if (here !== place) {
+  const requested = route;
+  const next = await viewAt(requested);
+  if (requested !== route) {
     next.close();
     return;
   }
   view = next;
   draw();
-  document.title = [place[1] ?? PLACES[place[0] ?? ''] ?? 'Millrace', 'Millrace'].join(' · ');
-  // Whoever reads with ears, or goes on by keyboard, begins where the new content does.
-  if (before[0] !== place[0] || before[1] !== place[1] || !document.querySelector('.tabs')) {
+  document.title = [route[1] ?? PAGES[route[0] ?? ''] ?? 'Millrace', 'Millrace'].join(' · ');
+  // Move the focus to the new content, for screen reader and keyboard users.
+  if (before[0] !== route[0] || before[1] !== route[1] || !document.querySelector('.tabs')) {
     document.querySelector('h1')?.focus({preventScroll: true});
     scrollTo(0, 0);
     document.querySelector('.places [aria-current]')?.scrollIntoView({block: 'nearest', inline: 'center'});
   } else {
-    // The part of before is not there any more, and with it the focus would be gone.
+    // The previous tab's content is removed, and the focus would be lost with it.
     document.querySelector('.tabs [aria-current]')?.focus({preventScroll: true});
   }
 }
 
 function draw() {
-  const main = {new: 'connectors', edit: 'connectors'}[place[0]] ?? place[0] ?? '';
+  const main = {new: 'connectors', edit: 'connectors'}[route[0]] ?? route[0] ?? '';
   render(html`<a class="skip" href="#main" @click=${event => {
     event.preventDefault();
     document.querySelector('h1')?.focus();
   }}>Skip to content</a>
     <nav class="places" aria-label="Main"><a class="name" href="#/" aria-label="Millrace"><img src="console/icon.svg" alt="" width="26" height="26"><span>Millrace</span></a>
-      ${Object.entries(PLACES).map(([id, name]) => html`<a href="#/${id}" aria-current=${id === main ? 'page' : nothing}>${name}</a>`)}
-      ${who()}<button class="small light" @click=${turnLight} title="Light or dark" aria-label="Light or dark">◐</button></nav>
-    ${awaySince === null ? nothing : html`<p class="away" role="alert">The platform has not answered since ${awaySince.toLocaleTimeString()}. What you see is from before; this page goes on when it is back.</p>`}
-    <main id="main">${keyed(view, view.draw())}</main>${saying()}${dialog(ref)}`, document.body);
+      ${Object.entries(PAGES).map(([id, name]) => html`<a href="#/${id}" aria-current=${id === main ? 'page' : nothing}>${name}</a>`)}
+      ${userMenu()}<button class="small light" @click=${toggleTheme} title="Toggle dark mode" aria-label="Toggle dark mode">◐</button></nav>
+    ${unreachableSince === null ? nothing : html`<p class="away" role="alert">The node has been unreachable since ${unreachableSince.toLocaleTimeString()}. The data shown may be out of date. The page reconnects automatically.</p>`}
+    <main id="main">${keyed(view, view.draw())}</main>${toast()}${dialog(ref)}`, document.body);
 }
 
-function turnLight() {
+function toggleTheme() {
   const root = document.documentElement;
   const isDark = root.dataset.light ? root.dataset.light === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
   root.dataset.light = isDark ? 'light' : 'dark';
@@ -91,7 +91,7 @@ function turnLight() {
 }
 
 addEventListener('keydown', event => {
-  // As on other pages, / goes to the search.
+  // The / key focuses the search field, as on many sites.
   if (event.key === '/' && !event.target.closest('input, textarea, select, dialog')) {
     const find = document.querySelector('main input[type=search]');
     if (find) {
@@ -101,12 +101,12 @@ addEventListener('keydown', event => {
   }
 });
 
-const light = localStorage.getItem('light');
-if (light) {
-  document.documentElement.dataset.light = light;
+const theme = localStorage.getItem('light');
+if (theme) {
+  document.documentElement.dataset.light = theme;
 }
 document.querySelector('noscript')?.remove();
-drawnBy(draw);
-onTurn(redraw);
-addEventListener('hashchange', go);
-go();
+setRenderer(draw);
+onResize(redraw);
+addEventListener('hashchange', navigate);
+navigate();

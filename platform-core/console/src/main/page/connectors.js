@@ -1,135 +1,135 @@
-/** Connectors: how they fare, what went wrong with which record, and their buttons. */
+/** The connector pages: status, tasks, record errors and actions. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {link} from './address.js';
-import {askFor, say} from './dialog.js';
+import {openDialog, showToast} from './dialog.js';
 import {Rates, count, rate, time} from './figures.js';
-import {completed, shortClass, worst} from './graph.js';
-import {ask, get, path} from './platform.js';
+import {connectorList, shortClass, worstState} from './graph.js';
+import {request, get, path} from './platform.js';
 import {NATURAL, table} from './table.js';
-import {View, empty, state, tabs, trail} from './view.js';
+import {View, empty, state, tabs, breadcrumbs} from './view.js';
 
 const errorsOf = connector => connector.metrics.tasks.reduce((sum, task) => sum + task.errors, 0);
-const figure = (title, value, written = count) => ({title, kind: 'number', value, cell: row => written(value(row))});
+const metricColumn = (title, value, format = count) => ({title, kind: 'number', value, cell: row => format(value(row))});
 
 const CONNECTOR_COLUMNS = [
-  {title: 'Connector', kind: 'name', value: one => one.name, cell: one => html`<a href=${link('connectors', one.name)}>${one.name}</a>`},
-  {title: 'State', value: one => worst(one.status), cell: one => state(worst(one.status))},
-  {title: 'Type', value: one => `${one.info.type} · ${shortClass(one.info.config['connector.class'])}`},
-  figure('Rate', one => one.rate, rate), figure('Lag', one => one.metrics.lag), figure('Errors', errorsOf),
+  {title: 'Connector', kind: 'name', value: connector => connector.name, cell: connector => html`<a href=${link('connectors', connector.name)}>${connector.name}</a>`},
+  {title: 'State', value: connector => worstState(connector.status), cell: connector => state(worstState(connector.status))},
+  {title: 'Type', value: connector => `${connector.info.type} · ${shortClass(connector.info.config['connector.class'])}`},
+  metricColumn('Rate', connector => connector.rate, rate), metricColumn('Lag', connector => connector.metrics.lag), metricColumn('Errors', errorsOf),
 ];
 const TASK_COLUMNS = [
   {title: 'Task', kind: 'number', value: task => task.id},
   {title: 'State', value: task => task.state, cell: task => state(task.state)},
-  figure('Rate', task => task.rate, rate), figure('Records', task => task.records), figure('Lag', task => task.lag), figure('Errors', task => task.errors),
-  figure('Skipped', task => task.skipped), {title: 'Last commit', value: task => task.last_commit_ms, cell: task => time(task.last_commit_ms)},
+  metricColumn('Rate', task => task.rate, rate), metricColumn('Records', task => task.records), metricColumn('Lag', task => task.lag), metricColumn('Errors', task => task.errors),
+  metricColumn('Skipped', task => task.skipped), {title: 'Last commit', value: task => task.last_commit_ms, cell: task => time(task.last_commit_ms)},
 ];
 
 export class Connectors extends View {
   #rates = new Rates();
-  #all = null;
+  #connectors = null;
 
   constructor() {
     super();
     this.watch(async () => {
-      this.#all = completed(await get('connectors?expand=status&expand=info&expand=metrics'))
-        .map(one => ({...one, rate: this.#rates.of(one.name, one.metrics.records ?? 0)})).sort((a, b) => NATURAL.compare(a.name, b.name));
+      this.#connectors = connectorList(await get('connectors?expand=status&expand=info&expand=metrics'))
+        .map(connector => ({...connector, rate: this.#rates.of(connector.name, connector.metrics.records ?? 0)})).sort((a, b) => NATURAL.compare(a.name, b.name));
     });
   }
 
   draw() {
-    return html`<header>${trail(['Connectors'])}<a class="button main" href="#/new/connector">Create connector</a></header>${this.trouble()}
-      ${this.#all === null ? nothing : this.#all.length === 0 ? empty('There are no connectors yet. One brings data in or takes it out.') : table(CONNECTOR_COLUMNS, this.#all)}`;
+    return html`<header>${breadcrumbs(['Connectors'])}<a class="button main" href="#/new/connector">Create connector</a></header>${this.statusMessage()}
+      ${this.#connectors === null ? nothing : this.#connectors.length === 0 ? empty('There are no connectors yet. A connector moves data between Kafka and another system.') : table(CONNECTOR_COLUMNS, this.#connectors)}`;
   }
 }
 
 export class Connector extends View {
   #name;
-  #part;
+  #tab;
   #rates = new Rates();
   #status = null;
   #health = null;
   #metrics = null;
-  #more = null;
+  #tabData = null;
 
   constructor(name, part = 'tasks') {
     super();
     this.#name = name;
-    this.#part = part;
-    this.watch(() => this.#look(), 1500);
+    this.#tab = part;
+    this.watch(() => this.#load(), 1500);
   }
 
-  async #look() {
+  async #load() {
     const parts = {errors: 'errors', settings: 'config', tasks: 'topics'};
-    // Its health has the code 503 when there is something to tell.
-    [this.#status, this.#metrics, this.#more] = await Promise.all(['status', 'metrics', parts[this.#part]].map(part => get(path('connectors', this.#name, part))));
+    // The health route returns 503 whenever it has a finding.
+    [this.#status, this.#metrics, this.#tabData] = await Promise.all(['status', 'metrics', parts[this.#tab]].map(part => get(path('connectors', this.#name, part))));
   }
 
   draw() {
-    const at = `#/connectors/${encodeURIComponent(this.#name)}`;
-    const now = this.#status?.connector.state;
-    const step = (method, part, text) => html`<button @click=${() => this.#do(method, part, text)}>${text}</button>`;
-    return html`<header>${trail(['Connectors', '#/connectors'], [this.#name])}
-        ${now === 'PAUSED' || now === 'STOPPED' ? step('PUT', 'resume', 'Resume') : step('PUT', 'pause', 'Pause')}
-        ${step('POST', 'restart?includeTasks=true', 'Restart')}
-        <a class="button" href="#/edit/connector/${encodeURIComponent(this.#name)}">Change</a>
+    const url = `#/connectors/${encodeURIComponent(this.#name)}`;
+    const currentState = this.#status?.connector.state;
+    const actionButton = (method, part, text) => html`<button @click=${() => this.#perform(method, part, text)}>${text}</button>`;
+    return html`<header>${breadcrumbs(['Connectors', '#/connectors'], [this.#name])}
+        ${currentState === 'PAUSED' || currentState === 'STOPPED' ? actionButton('PUT', 'resume', 'Resume') : actionButton('PUT', 'pause', 'Pause')}
+        ${actionButton('POST', 'restart?includeTasks=true', 'Restart')}
+        <a class="button" href="#/edit/connector/${encodeURIComponent(this.#name)}">Edit</a>
         <button class="risky" @click=${() => this.#delete()}>Delete</button></header>
-      ${tabs(at, this.#part, {tasks: 'Tasks', errors: 'Errors', settings: 'Settings'})}
-      ${this.trouble()}
-      ${this.#status === null ? nothing : {tasks: () => this.#tasks(), errors: () => this.#errors(), settings: () => this.#settings()}[this.#part]?.()}`;
+      ${tabs(url, this.#tab, {tasks: 'Tasks', errors: 'Errors', settings: 'Settings'})}
+      ${this.statusMessage()}
+      ${this.#status === null ? nothing : {tasks: () => this.#tasks(), errors: () => this.#errors(), settings: () => this.#settings()}[this.#tab]?.()}`;
   }
 
   #tasks() {
     const {connector, tasks, type} = this.#status;
-    const topics = this.#more[this.#name]?.topics ?? [];
-    return html`<p>${state(worst(this.#status))} ${type} ${connector.version ?? ''}${topics.length ? html`, ${type === 'sink' ? 'reads' : 'writes'}
+    const topics = this.#tabData[this.#name]?.topics ?? [];
+    return html`<p>${state(worstState(this.#status))} ${type} ${connector.version ?? ''}${topics.length ? html`, ${type === 'sink' ? 'reads' : 'writes'}
         ${topics.map((topic, i) => html`${i ? ', ' : ''}<a href="#/topics/${encodeURIComponent(topic)}">${topic}</a>`)}` : nothing}</p>
       ${connector.trace ? trace(connector.trace) : nothing}
-      ${tasks.length === 0 ? empty('It has no tasks.') : html`${table(TASK_COLUMNS, tasks.map(task => {
-        const figures = this.#metrics.tasks.find(one => one.id === task.id) ?? {};
-        return {...figures, ...task, rate: this.#rates.of(task.id, figures.records ?? 0)};
+      ${tasks.length === 0 ? empty('The connector has no tasks.') : html`${table(TASK_COLUMNS, tasks.map(task => {
+        const metrics = this.#metrics.tasks.find(candidate => candidate.id === task.id) ?? {};
+        return {...metrics, ...task, rate: this.#rates.of(task.id, metrics.records ?? 0)};
       }))}${tasks.filter(task => task.trace).map(task => html`<h2>Task ${task.id}</h2>${trace(task.trace)}`)}`}`;
   }
 
   #errors() {
-    const all = this.#more.tasks.flatMap(task => task.errors.map(error => ({...error, task: task.id}))).sort((a, b) => b.time_ms - a.time_ms);
-    return all.length === 0 ? empty('Nothing went wrong since it was started.') : html`<ul class="errors">${all.map(error => html`<li>
+    const all = this.#tabData.tasks.flatMap(task => task.errors.map(error => ({...error, task: task.id}))).sort((a, b) => b.time_ms - a.time_ms);
+    return all.length === 0 ? empty('No errors since the connector started.') : html`<ul class="errors">${all.map(error => html`<li>
       <p><time>${time(error.time_ms)}</time> ${state(error.fate)} ${error.message ?? error.exception}</p>
-      <p class="hint">task ${error.task}${error.stage ? `, while ${error.stage.toLowerCase().replaceAll('_', ' ')}` : ''}${error.record
-        ? html`, ${place(error.record)}` : nothing}</p></li>`)}</ul>`;
+      <p class="hint">task ${error.task}${error.stage ? `, stage: ${error.stage.toLowerCase().replaceAll('_', ' ')}` : ''}${error.record
+        ? html`, ${recordPosition(error.record)}` : nothing}</p></li>`)}</ul>`;
   }
 
   #settings() {
-    return html`<dl class="config">${Object.entries(this.#more).sort().map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+    return html`<dl class="config">${Object.entries(this.#tabData).sort().map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
   }
 
-  async #do(method, part, text) {
+  async #perform(method, part, text) {
     if (await this.attempt(async () => {
-      await ask(method, `${path('connectors', this.#name)}/${part}`);
-      await this.#look();
+      await request(method, `${path('connectors', this.#name)}/${part}`);
+      await this.#load();
     })) {
-      say(`${text}: done.`);
+      showToast(`${text}: done.`);
     }
   }
 
   #delete() {
-    askFor({
-      title: `Delete ${this.#name}?`, act: 'Delete', isRisky: true, body: () => html`<p>Its topics stay. One that is made again under this name goes on where it was.</p>`,
+    openDialog({
+      title: `Delete ${this.#name}?`, submitLabel: 'Delete', isDestructive: true, body: () => html`<p>Its topics are kept. A new connector with the same name resumes from its offsets.</p>`,
       action: async () => {
-        await ask('DELETE', path('connectors', this.#name));
+        await request('DELETE', path('connectors', this.#name));
         location.hash = '#/connectors';
-        return `Connector ${this.#name} is deleted.`;
+        return `Connector ${this.#name} deleted.`;
       },
     });
   }
 }
 
-/** Where the record is: a link to it, if it is in a topic. */
-function place(record) {
+/** Describes the record's position, with a link if it is in a topic. */
+function recordPosition(record) {
   const {topic, partition, offset, ...more} = record;
   const rest = Object.entries(more).map(([name, value]) => `${name} ${value}`).join(', ');
-  const at = partition === undefined || offset === undefined ? link('topics', topic) : link('topics', topic, 'messages', partition, offset);
-  return html`record ${topic ? html`<a href=${at}>${topic}</a>` : nothing}${partition === undefined ? '' : ` partition ${partition}`}${offset === undefined
+  const url = partition === undefined || offset === undefined ? link('topics', topic) : link('topics', topic, 'messages', partition, offset);
+  return html`record ${topic ? html`<a href=${url}>${topic}</a>` : nothing}${partition === undefined ? '' : ` partition ${partition}`}${offset === undefined
     ? '' : ` offset ${offset}`} ${rest}`;
 }
 

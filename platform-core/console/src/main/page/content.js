@@ -1,44 +1,48 @@
-/** Keys, values and headers of records: what they are, and how one reads them. Whatever they hold stays text. */
+/** Detects the format of record keys, values and headers, and renders them. Content is never treated as HTML. */
 
 import {html} from './lib/lit-html/lit-html.js';
 
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|true|false|null|[[\]{},:]/g;
 const UNPRINTABLE = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f]/;
-const MOST_HEX_BYTES = 4096;
+const MAX_HEX_BYTES = 4096;
 /** Longer JSON is indented but not coloured: an element for each token would stall the page. */
-const MOST_COLOURED = 100_000;
-const MOST_INDENTS = 40;
-/** A run of Unicode escapes, or any other escape, which is matched so that an escaped backslash begins none. */
+const MAX_COLOURED_LENGTH = 100_000;
+const MAX_INDENTS = 40;
+/** A run of Unicode escapes, or any other escape, so that an escaped backslash cannot start a Unicode escape. */
 const ESCAPES = /(?:\\u[0-9a-fA-F]{4})+|\\./g;
 const VISIBLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S}]+$/u;
 
 /**
  * @typedef {object} Content
  * @property {'none'|'json'|'text'|'bytes'} kind
- * @property {string} text for one line
+ * @property {string} text the single-line form
  * @property {string} [source] the text as it is stored
  * @property {Uint8Array} [bytes]
- * @property {boolean} isCut whether there is more of it than was sent here
+ * @property {boolean} isCut whether the server sent only a prefix
  */
 
-/** @param {string|null} base64 @param {number} length of all of it @returns {Content} */
+/**
+ * @param {string|null} base64
+ * @param {number} length the full length in bytes
+ * @returns {Content}
+ */
 export function read(base64, length) {
   if (base64 === null) {
-    return {kind: 'none', text: 'null', isCut: false};
+    return {kind: 'none', text: 'null', isTruncated: false};
   }
   const bytes = Uint8Array.from(atob(base64), letter => letter.charCodeAt(0));
-  const isCut = bytes.length < length;
+  const isTruncated = bytes.length < length;
   let text;
   try {
-    text = new TextDecoder('utf-8', {fatal: true, ignoreBOM: true}).decode(bytes, {stream: isCut});
+    text = new TextDecoder('utf-8', {fatal: true, ignoreBOM: true}).decode(bytes, {stream: isTruncated});
   } catch {
     text = null;
   }
   if (text === null || UNPRINTABLE.test(text)) {
-    return {kind: 'bytes', text: described(bytes), bytes, isCut};
+    return {kind: 'bytes', text: describeBytes(bytes), bytes, isTruncated};
   }
-  const kind = !isCut && isJson(text) ? 'json' : 'text';
-  return {kind, text: kind === 'json' ? unescaped(text) : text, source: text, bytes, isCut};
+  const kind = !isTruncated && isJson(text) ? 'json' : 'text';
+  return {kind, text: kind === 'json' ? unescaped(text) : text, source: text, bytes, isTruncated};
 }
 
 /** Shows Z\u00fcrich as Zürich. Escapes stay where the character would be invisible or would end the string. */
@@ -58,7 +62,7 @@ function isJson(text) {
   }
 }
 
-function described(bytes) {
+function describeBytes(bytes) {
   const view = new DataView(bytes.buffer);
   if (bytes.length === 8) {
     return `${hex(bytes)}  (${view.getBigInt64(0)})`;
@@ -66,7 +70,7 @@ function described(bytes) {
   if (bytes.length === 4) {
     return `${hex(bytes)}  (${view.getInt32(0)})`;
   }
-  // As the serializers of a schema registry begin.
+  // The schema registry wire format: a zero byte, then the schema id.
   return bytes.length > 5 && bytes[0] === 0 ? `schema ${view.getUint32(1)}: ${hex(bytes.subarray(5, 64))}` : hex(bytes.subarray(0, 64));
 }
 
@@ -75,11 +79,11 @@ function hex(bytes) {
 }
 
 /**
- * On as many lines as it needs. Numbers keep the digits that they were sent with.
+ * Renders the content on multiple lines. Numbers keep their original digits.
  *
- * @param {boolean} isRaw whether JSON stays as it is stored
+ * @param {boolean} isRaw whether to show JSON as stored, without indentation
  */
-export function whole(content, isRaw) {
+export function renderContent(content, isRaw) {
   return html`<pre tabindex="0">${content.kind === 'bytes' ? dump(content.bytes) : content.kind === 'json' && !isRaw ? pretty(content.text) : content.source}</pre>`;
 }
 
@@ -87,7 +91,7 @@ function pretty(json) {
   const parts = [];
   let depth = 0;
   let before = '';
-  const line = () => parts.push('\n' + '  '.repeat(Math.min(depth, MOST_INDENTS)));
+  const line = () => parts.push('\n' + '  '.repeat(Math.min(depth, MAX_INDENTS)));
   const tokens = json.match(TOKENS) ?? [];
   tokens.forEach((token, i) => {
     if (token === '}' || token === ']') {
@@ -99,20 +103,20 @@ function pretty(json) {
       line();
     }
     const kind = token[0] === '"' ? (tokens[i + 1] === ':' ? 'name' : 'string') : /[-\d]/.test(token[0]) ? 'number' : token.length > 1 ? 'word' : '';
-    parts.push(kind && json.length <= MOST_COLOURED ? html`<span class="json-${kind}">${token}</span>` : token === ':' ? ': ' : token);
+    parts.push(kind && json.length <= MAX_COLOURED_LENGTH ? html`<span class="json-${kind}">${token}</span>` : token === ':' ? ': ' : token);
     if (token === '{' || token === '[') {
       depth++;
     }
     before = token;
   });
-  return json.length <= MOST_COLOURED ? parts : parts.join('');
+  return json.length <= MAX_COLOURED_LENGTH ? parts : parts.join('');
 }
 
 function dump(bytes) {
   const lines = [];
-  for (let at = 0; at < Math.min(bytes.length, MOST_HEX_BYTES); at += 16) {
-    const row = bytes.subarray(at, at + 16);
-    lines.push(`${at.toString(16).padStart(6, '0')}  ${hex(row).padEnd(47)}  ${Array.from(row, byte => byte > 31 && byte < 127 ? String.fromCharCode(byte) : '.').join('')}`);
+  for (let offset = 0; offset < Math.min(bytes.length, MAX_HEX_BYTES); offset += 16) {
+    const row = bytes.subarray(offset, offset + 16);
+    lines.push(`${offset.toString(16).padStart(6, '0')}  ${hex(row).padEnd(47)}  ${Array.from(row, byte => byte > 31 && byte < 127 ? String.fromCharCode(byte) : '.').join('')}`);
   }
-  return lines.join('\n') + (bytes.length > MOST_HEX_BYTES ? '\n… download it for the rest' : '');
+  return lines.join('\n') + (bytes.length > MAX_HEX_BYTES ? '\n… download it to see the rest' : '');
 }

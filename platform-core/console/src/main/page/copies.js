@@ -3,7 +3,7 @@
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {get} from './platform.js';
 import {table} from './table.js';
-import {View, empty, notice, trail} from './view.js';
+import {View, empty, notice, breadcrumbs} from './view.js';
 
 export class Copies extends View {
   #copies = null;
@@ -16,8 +16,8 @@ export class Copies extends View {
   }
 
   draw() {
-    const none = empty('There are no database copies.', html`<p><code>millrace copy create</code> starts one.</p>`);
-    return html`<header>${trail(['Copies'])}</header>${this.trouble()}${this.#copies?.length === 0 ? none : this.#copies?.map(section) ?? nothing}`;
+    const none = empty('There are no database copies.', html`<p><code>millrace copy create</code> starts a copy.</p>`);
+    return html`<header>${breadcrumbs(['Copies'])}</header>${this.statusMessage()}${this.#copies?.length === 0 ? none : this.#copies?.map(section) ?? nothing}`;
   }
 }
 

@@ -1,48 +1,48 @@
-/** Asks before something is done, and says why it could not be. */
+/** The modal dialog that confirms an action and shows its error, and the toast that reports success. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {redraw} from './draw.js';
 
-let open = null;
-/** Its own way to close gives the focus back to where it was. */
+let current = null;
+/** Closing through the element's own close() restores the previous focus. */
 let element = null;
 
 /**
- * @param {{title: string, body?: () => unknown, act: string, isRisky?: boolean, action: (form: FormData, cancelled: AbortSignal) => Promise<string|void>}} asked
- *   body is drawn again with the page; action's text, if it has one, is said when it is done
+ * @param {{title: string, body?: () => unknown, submitLabel: string, isDestructive?: boolean, action: (form: FormData, cancelled: AbortSignal) => Promise<string|void>}} options
+ *   body is rendered again with the page; a string that action returns is shown as a toast
  */
-export function askFor(asked) {
-  open = {...asked, problem: '', isBusy: false, closing: new AbortController()};
+export function openDialog(options) {
+  current = {...options, problem: '', isBusy: false, abortController: new AbortController()};
   redraw();
 }
 
-async function act(event) {
+async function submit(event) {
   event.preventDefault();
-  const asked = open;
-  asked.isBusy = true;
-  asked.problem = '';
+  const state = current;
+  state.isBusy = true;
+  state.problem = '';
   redraw();
   try {
-    const said = await asked.action(new FormData(event.target), asked.closing.signal);
-    if (open === asked) {
+    const result = await state.action(new FormData(event.target), state.abortController.signal);
+    if (current === state) {
       element.close();
     }
-    say(said);
-  } catch (refused) {
-    asked.problem = refused.message;
+    showToast(result);
+  } catch (error) {
+    state.problem = error.message;
   }
-  asked.isBusy = false;
+  state.isBusy = false;
   redraw();
 }
 
-function closed() {
-  open?.closing.abort();
-  open = null;
+function onClose() {
+  current?.abortController.abort();
+  current = null;
   redraw();
 }
 
-/** Opens itself once it is in the page, which it is not yet when it is made. */
-function shown(dialog) {
+/** Opens the dialog in a microtask, because it is not yet attached to the document when it is created. */
+function onMount(dialog) {
   element = dialog ?? element;
   queueMicrotask(() => {
     if (dialog?.isConnected && !dialog.open) {
@@ -52,30 +52,30 @@ function shown(dialog) {
 }
 
 export function dialog(ref) {
-  return open === null ? nothing : html`<dialog ${ref(shown)} aria-labelledby="asked" @close=${closed}>
-    <form method="dialog" @submit=${act}>
-      <h2 id="asked">${open.title}</h2>
-      ${open.body?.() ?? nothing}
-      ${open.problem ? html`<p class="trouble" role="alert">${open.problem}</p>` : nothing}
+  return current === null ? nothing : html`<dialog ${ref(onMount)} aria-labelledby="asked" @close=${onClose}>
+    <form method="dialog" @submit=${submit}>
+      <h2 id="asked">${current.title}</h2>
+      ${current.body?.() ?? nothing}
+      ${current.problem ? html`<p class="trouble" role="alert">${current.problem}</p>` : nothing}
       <p class="buttons"><button type="button" @click=${() => element.close()}>Cancel</button>
-        <button class=${open.isRisky ? 'risky' : 'main'} ?disabled=${open.isBusy}>${open.isBusy ? 'One moment…' : open.act}</button></p>
+        <button class=${current.isDestructive ? 'risky' : 'main'} ?disabled=${current.isBusy}>${current.isBusy ? 'Please wait…' : current.submitLabel}</button></p>
     </form></dialog>`;
 }
 
-let said = '';
+let toastText = '';
 let timer;
 
-/** Tells for some seconds what was done. */
-export function say(text) {
+/** Shows a status message for a few seconds. */
+export function showToast(text) {
   if (text) {
-    said = text;
+    toastText = text;
     clearTimeout(timer);
     timer = setTimeout(() => {
-      said = '';
+      toastText = '';
       redraw();
     }, 6000);
     redraw();
   }
 }
 
-export const saying = () => html`<p class="said" role="status">${said}</p>`;
+export const toast = () => html`<p class="said" role="status">${toastText}</p>`;

@@ -1,18 +1,18 @@
-/** Draws the page again when something has changed, however much it was, once a frame. */
+/** Schedules rendering, at most once per animation frame. */
 
 let draw = () => {};
-let isDue = false;
+let isScheduled = false;
 
-export function drawnBy(drawer) {
-  draw = drawer;
+export function setRenderer(renderer) {
+  draw = renderer;
 }
 
 export function redraw() {
-  if (!isDue) {
-    isDue = true;
-    // A page in the background gets no frames.
+  if (!isScheduled) {
+    isScheduled = true;
+    // A background tab gets no animation frames.
     (document.hidden ? setTimeout : requestAnimationFrame)(() => {
-      isDue = false;
+      isScheduled = false;
       draw();
     });
   }

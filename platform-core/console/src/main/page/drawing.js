@@ -1,50 +1,50 @@
-/** Boxes and arrows as a picture whose boxes are links. */
+/** Renders a graph of boxes and arrows as SVG. The boxes are links. */
 
 import {html, nothing, svg} from './lib/lit-html/lit-html.js';
 import {count, rate} from './figures.js';
 import {layOut} from './layout.js';
 
-const LEAST_SCALE = 0.75;
-const MOST_SCALE = 1.15;
-const EDGE = 12;
-const LONGEST_NAME = 24;
+const MIN_SCALE = 0.75;
+const MAX_SCALE = 1.15;
+const MARGIN = 12;
+const MAX_NAME_LENGTH = 24;
 const narrow = matchMedia('(max-width: 700px)');
 
 /**
  * @param {{boxes: object[], arrows: object[]}} graph
- * @param {{label: string, room: number, width?: number, height?: number, content: (box) => unknown}} look with the width that there is
+ * @param {{label: string, availableWidth: number, width?: number, height?: number, content: (box) => unknown}} options
  */
-export function drawing({boxes, arrows}, {label, room, width = 188, height = 68, content}) {
-  const hasFigures = arrows.some(arrow => arrow.rate !== undefined || arrow.lag);
+export function drawing({boxes, arrows}, {label, availableWidth, width = 188, height = 68, content}) {
+  const hasLabels = arrows.some(arrow => arrow.rate !== undefined || arrow.lag);
   const box = {width: narrow.matches ? Math.min(width, 158) : width, height};
-  const inside = room - (narrow.matches ? 46 : 74);
-  let isDown = narrow.matches;
-  let extent = isDown ? null : stacked(boxes, arrows, {...box, between: hasFigures ? 88 : 34, apart: 22}, false);
-  if (isDown || extent.width * LEAST_SCALE > inside) {
-    isDown = true;
-    extent = stacked(boxes, arrows, {...box, between: 44, apart: 14}, true);
+  const innerWidth = availableWidth - (narrow.matches ? 46 : 74);
+  let isVertical = narrow.matches;
+  let extent = isVertical ? null : layOutComponents(boxes, arrows, {...box, layerGap: hasLabels ? 88 : 34, boxGap: 22}, false);
+  if (isVertical || extent.width * MIN_SCALE > innerWidth) {
+    isVertical = true;
+    extent = layOutComponents(boxes, arrows, {...box, layerGap: 44, boxGap: 14}, true);
   }
-  const natural = extent.width + 2 * EDGE;
-  const tall = extent.height + 2 * EDGE;
-  const scale = Math.max(LEAST_SCALE, Math.min(isDown ? 1 : MOST_SCALE, inside / natural));
-  return html`<div class="drawing"><svg role="group" aria-label=${label} width=${natural * scale} height=${tall * scale} viewBox="${-EDGE} ${-EDGE} ${natural} ${tall}">
+  const fullWidth = extent.width + 2 * MARGIN;
+  const fullHeight = extent.height + 2 * MARGIN;
+  const scale = Math.max(MIN_SCALE, Math.min(isVertical ? 1 : MAX_SCALE, innerWidth / fullWidth));
+  return html`<div class="drawing"><svg role="group" aria-label=${label} width=${fullWidth * scale} height=${fullHeight * scale} viewBox="${-MARGIN} ${-MARGIN} ${fullWidth} ${fullHeight}">
     <defs><marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="9" markerHeight="9" markerUnits="userSpaceOnUse" orient="auto"><path d="M0 0L8 4L0 8z"/></marker></defs>
-    ${arrows.map(arrow => line(arrow, isDown))}
-    ${boxes.map(one => svg`<foreignObject x=${one.x} y=${one.y} width=${box.width} height=${box.height}>${content(one)}</foreignObject>`)}
-    ${hasFigures ? arrows.map(figures) : nothing}
+    ${arrows.map(arrow => line(arrow, isVertical))}
+    ${boxes.map(node => svg`<foreignObject x=${node.x} y=${node.y} width=${box.width} height=${box.height}>${content(node)}</foreignObject>`)}
+    ${hasLabels ? arrows.map(arrowLabels) : nothing}
   </svg></div>`;
 }
 
-/** What is not connected stands below each other. */
-function stacked(boxes, arrows, measures, isDown) {
+/** Lays out each connected component, and stacks them vertically. */
+function layOutComponents(boxes, arrows, sizes, isVertical) {
   const extent = {width: 0, height: 0};
-  for (const part of parts(boxes, arrows)) {
-    const {width, height} = layOut(part.boxes, part.arrows, measures, isDown);
-    const top = extent.height && extent.height + 2 * measures.apart;
-    part.boxes.forEach(box => {
+  for (const component of components(boxes, arrows)) {
+    const {width, height} = layOut(component.boxes, component.arrows, sizes, isVertical);
+    const top = extent.height && extent.height + 2 * sizes.boxGap;
+    component.boxes.forEach(box => {
       box.y += top;
     });
-    part.arrows.forEach(arrow => {
+    component.arrows.forEach(arrow => {
       arrow.points = arrow.points.map(([x, y]) => [x, y + top]);
     });
     extent.width = Math.max(extent.width, width);
@@ -53,46 +53,46 @@ function stacked(boxes, arrows, measures, isDown) {
   return extent;
 }
 
-function parts(boxes, arrows) {
-  const part = new Map(boxes.map(box => [box.id, box.id]));
+function components(boxes, arrows) {
+  const component = new Map(boxes.map(box => [box.id, box.id]));
   arrows.forEach(({from, to}) => {
-    const [old, joined] = [part.get(from), part.get(to)];
-    part.forEach((one, id) => one === old && part.set(id, joined));
+    const [old, joined] = [component.get(from), component.get(to)];
+    component.forEach((root, id) => root === old && component.set(id, joined));
   });
-  return [...new Set(part.values())].map(one => ({boxes: boxes.filter(box => part.get(box.id) === one), arrows: arrows.filter(arrow => part.get(arrow.from) === one)}));
+  return [...new Set(component.values())].map(root => ({boxes: boxes.filter(box => component.get(box.id) === root), arrows: arrows.filter(arrow => component.get(arrow.from) === root)}));
 }
 
-function line({points, rate: pace, lag}, isDown) {
+function line({points, rate: throughput, lag}, isVertical) {
   const curve = points.slice(1).map(([x, y], i) => {
     const [a, b] = points[i];
-    const half = isDown ? (b + y) / 2 : (a + x) / 2;
-    return i % 2 ? `L${x} ${y}` : isDown ? `C${a} ${half} ${x} ${half} ${x} ${y}` : `C${half} ${b} ${half} ${y} ${x} ${y}`;
+    const half = isVertical ? (b + y) / 2 : (a + x) / 2;
+    return i % 2 ? `L${x} ${y}` : isVertical ? `C${a} ${half} ${x} ${half} ${x} ${y}` : `C${half} ${b} ${half} ${y} ${x} ${y}`;
   }).join('');
-  return svg`<path class="arrow ${pace > 0 ? 'moving' : ''} ${isBehind(lag, pace) ? 'behind' : ''}" marker-end="url(#tip)" d="M${points[0].join(' ')}${curve}"/>`;
+  return svg`<path class="arrow ${throughput > 0 ? 'moving' : ''} ${isLagging(lag, throughput) ? 'behind' : ''}" marker-end="url(#tip)" d="M${points[0].join(' ')}${curve}"/>`;
 }
 
-/** A reader that would need more than ten seconds for what waits. */
-function isBehind(lag, pace) {
-  return lag > 100 && lag > 10 * (pace ?? 0);
+/** Whether the consumer would need more than ten seconds to catch up. */
+function isLagging(lag, throughput) {
+  return lag > 100 && lag > 10 * (throughput ?? 0);
 }
 
-/** Stand where the arrow leaves its last gap between two layers. */
-function figures({points, rate: pace, lag}) {
+/** Renders the rate and the lag in the last gap between layers that the arrow crosses. */
+function arrowLabels({points, rate: throughput, lag}) {
   const [[a, b], [x, y]] = points.slice(-2);
   const middle = [(a + x) / 2, (b + y) / 2];
   return svg`<g class="figures" text-anchor="middle">
-    ${pace === undefined ? nothing : svg`<text x=${middle[0]} y=${middle[1] - 5}>${rate(pace)}</text>`}
-    ${lag ? svg`<text class=${isBehind(lag, pace) ? 'behind' : ''} x=${middle[0]} y=${middle[1] + 12}>lag ${count(lag)}</text>` : nothing}</g>`;
+    ${throughput === undefined ? nothing : svg`<text x=${middle[0]} y=${middle[1] - 5}>${rate(throughput)}</text>`}
+    ${lag ? svg`<text class=${isLagging(lag, throughput) ? 'behind' : ''} x=${middle[0]} y=${middle[1] + 12}>lag ${count(lag)}</text>` : nothing}</g>`;
 }
 
-/** The drawing turns with the window. */
-export function onTurn(redraw) {
+/** The layout direction depends on the window's width. */
+export function onResize(redraw) {
   narrow.addEventListener('change', redraw);
   addEventListener('resize', redraw);
 }
 
-/** What a box is called. Long names differ at their ends more often than at their beginnings. */
+/** Renders a box's label. A long name keeps more of its end, where names usually differ. */
 export function boxName(name) {
-  const text = name.length <= LONGEST_NAME ? name : `${name.slice(0, 8)}…${name.slice(9 - LONGEST_NAME)}`;
+  const text = name.length <= MAX_NAME_LENGTH ? name : `${name.slice(0, 8)}…${name.slice(9 - MAX_NAME_LENGTH)}`;
   return html`<b class=${text.length > 17 ? 'long' : ''}>${text}</b>`;
 }

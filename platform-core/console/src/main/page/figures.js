@@ -1,14 +1,14 @@
-/** Numbers, sizes and times as people read them, and how fast counters rise. */
+/** Formats numbers, sizes and times, and computes the rates of counters. */
 
-const WHOLE = new Intl.NumberFormat('en');
-const SHORT = new Intl.NumberFormat('en', {notation: 'compact', maximumFractionDigits: 1});
+const INTEGER = new Intl.NumberFormat('en');
+const COMPACT = new Intl.NumberFormat('en', {notation: 'compact', maximumFractionDigits: 1});
 const WINDOW_MS = 6000;
 
 export function count(number) {
-  return number === null || number === undefined ? '–' : number < 1e6 ? WHOLE.format(Math.round(number)) : SHORT.format(number);
+  return number === null || number === undefined ? '–' : number < 1e6 ? INTEGER.format(Math.round(number)) : COMPACT.format(number);
 }
 
-export const some = (number, one) => `${count(number)} ${one}${number === 1 ? '' : 's'}`;
+export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
 export function size(bytes) {
   if (bytes === null || bytes === undefined || bytes < 0) {
@@ -23,15 +23,15 @@ export function rate(perSecond) {
   return perSecond === undefined ? '–' : `${perSecond < 10 && perSecond > 0 ? perSecond.toFixed(1) : count(perSecond)}/s`;
 }
 
-/** Local time with milliseconds, and the day unless it is today. */
+/** Formats local time with milliseconds, and with the date unless it is today. */
 export function time(ms) {
   if (ms === undefined || ms === null || ms < 0) {
     return '–';
   }
-  const at = new Date(ms);
-  const two = number => String(number).padStart(2, '0');
-  const clock = `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}.${String(at.getMilliseconds()).padStart(3, '0')}`;
-  return at.toDateString() === new Date().toDateString() ? clock : `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${clock}`;
+  const date = new Date(ms);
+  const pad = number => String(number).padStart(2, '0');
+  const clock = `${pad(date.getHours())}:${pad(date.getMinutes())}:${pad(date.getSeconds())}.${String(date.getMilliseconds()).padStart(3, '0')}`;
+  return date.toDateString() === new Date().toDateString() ? clock : `${date.getFullYear()}-${pad(date.getMonth() + 1)}-${pad(date.getDate())} ${clock}`;
 }
 
 export function duration(ms) {
@@ -46,14 +46,14 @@ export function duration(ms) {
   return `${Math.floor(seconds / length)} ${unit}${rest ? ` ${rest} ${units[first + 1][1]}` : ''}`;
 }
 
-/** How fast counters rise, over the last seconds. */
+/** Computes the rates of counters over a sliding window of a few seconds. */
 export class Rates {
   #samples = new Map();
 
-  /** @returns {number|undefined} per second; undefined until there are two looks at it */
+  /** @returns {number|undefined} the rate per second; undefined until there are two samples */
   of(name, total, at = performance.now()) {
     const samples = this.#samples.get(name) ?? [];
-    // A counter that is lower than before has begun anew.
+    // A decrease means that the counter was reset.
     if (samples.length && total < samples.at(-1).total) {
       samples.length = 0;
     }

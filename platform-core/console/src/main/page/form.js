@@ -1,30 +1,30 @@
-/** A connector's form, made of what its plugin says of its own settings, and checked by it as one types. */
+/** The connector form, generated from the plugin's config definition and validated as the user types. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {live} from './lib/lit-html/directives/live.js';
-import {say} from './dialog.js';
+import {showToast} from './dialog.js';
 import {redraw} from './draw.js';
 import {shortClass} from './graph.js';
-import {ask, get, path} from './platform.js';
-import {View, trail} from './view.js';
+import {request, get, path} from './platform.js';
+import {View, breadcrumbs} from './view.js';
 
-const PAUSE_MS = 350;
-/** What the runtime offers to every connector; the plugin's own settings come first. */
+const DEBOUNCE_MS = 350;
+/** The setting groups that the runtime adds to every connector. The plugin's own groups come first. */
 const COMMON = new Set(['Common', 'Transforms', 'Predicates', 'Error Handling', 'Topic Creation', 'Exactly Once Support', 'offsets.topic', 'Offsets Topic']);
 const CLASS = 'connector.class';
-/** So many settings of one group are shown at once. */
-const SHORT = 8;
-const HIDDEN = '…';
-/** Of the connectors that the platform brings; others have their names only. */
-const PURPOSES = {
-  'io.millrace.cdc.CdcSourceConnector': 'Every change of a PostgreSQL database, as it happens',
-  'io.millrace.cdc.binlog.BinlogSourceConnector': 'Every change of a MariaDB or MySQL database, as it happens',
-  'io.millrace.jdbc.JdbcSourceConnector': 'New rows of tables, asked for again and again',
-  'io.millrace.jdbc.JdbcSinkConnector': 'Records as rows of tables',
-  'io.debezium.connector.postgresql.PostgresConnector': 'Debezium’s own, with its settings',
+/** A group with at most this many settings is shown in full. */
+const SMALL_GROUP_SIZE = 8;
+const MASK = '…';
+/** Descriptions of the built-in connectors. Others show only their names. */
+const DESCRIPTIONS = {
+  'io.millrace.cdc.CdcSourceConnector': 'Change data capture (CDC) from PostgreSQL',
+  'io.millrace.cdc.binlog.BinlogSourceConnector': 'Change data capture (CDC) from MySQL or MariaDB',
+  'io.millrace.jdbc.JdbcSourceConnector': 'Polls database tables for new rows',
+  'io.millrace.jdbc.JdbcSinkConnector': 'Writes records to database tables',
+  'io.debezium.connector.postgresql.PostgresConnector': 'Debezium’s PostgreSQL connector, with Debezium’s settings',
 };
 
-/** A class name that is too long goes on in the next line after a dot. */
+/** Lets a long class name wrap after a dot. */
 const breakable = name => name.split('.').map((part, i) => html`${i ? html`.<wbr>` : nothing}${part}`);
 
 export class NewConnector extends View {
@@ -38,29 +38,29 @@ export class NewConnector extends View {
   }
 
   draw() {
-    const one = found => html`<li><a class="choice" href="#/new/connector/${encodeURIComponent(found.class)}"><b>${shortClass(found.class)}</b>
-      ${PURPOSES[found.class] ? html`<span class="purpose">${PURPOSES[found.class]}</span>` : nothing}<span>${breakable(found.class)}</span><small>${found.version}</small></a></li>`;
-    const all = type => this.#classes.filter(found => found.type === type).map(one);
-    return html`<header>${trail(['Connectors', '#/connectors'], ['Create connector'])}</header>${this.trouble()}
-      ${this.#classes === null ? nothing : html`<h2>Bring data in</h2><ul class="choices">${all('source')}</ul><h2>Take data out</h2><ul class="choices">${all('sink')}</ul>
-        <p class="hint">There are more: any plugin for Kafka Connect can be <a href="#/plugins">installed</a>, and is here then.</p>`}`;
+    const choice = plugin => html`<li><a class="choice" href="#/new/connector/${encodeURIComponent(plugin.class)}"><b>${shortClass(plugin.class)}</b>
+      ${DESCRIPTIONS[plugin.class] ? html`<span class="purpose">${DESCRIPTIONS[plugin.class]}</span>` : nothing}<span>${breakable(plugin.class)}</span><small>${plugin.version}</small></a></li>`;
+    const all = type => this.#classes.filter(plugin => plugin.type === type).map(choice);
+    return html`<header>${breadcrumbs(['Connectors', '#/connectors'], ['Create connector'])}</header>${this.statusMessage()}
+      ${this.#classes === null ? nothing : html`<h2>Source connectors</h2><ul class="choices">${all('source')}</ul><h2>Sink connectors</h2><ul class="choices">${all('sink')}</ul>
+        <p class="hint">To add more connectors, <a href="#/plugins">install</a> any Kafka Connect plugin.</p>`}`;
   }
 }
 
 export class ConnectorForm extends View {
   #name;
   #isNew;
-  /** Only what was set: the rest is the plugin's affair. */
+  /** Only the explicit settings; the plugin supplies the defaults. */
   #config;
-  #checked = null;
+  #validation = null;
   #touched = new Set();
-  #isAsked = false;
+  #wasSubmitted = false;
   #isBusy = false;
-  #hasAll = false;
+  #showAll = false;
   #timer;
-  #turn = 0;
+  #requestId = 0;
 
-  /** @param {{className?: string, name?: string}} given the class of a new connector or the name of one that is there */
+  /** @param {{className?: string, name?: string}} target the class of a new connector, or the name of an existing one */
   constructor({className, name}) {
     super();
     this.#isNew = name === undefined;
@@ -68,7 +68,7 @@ export class ConnectorForm extends View {
     this.#config = this.#isNew ? {[CLASS]: className} : null;
     this.attempt(async () => {
       this.#config ??= await get(path('connectors', name, 'config'));
-      await this.#check();
+      await this.#validate();
     });
   }
 
@@ -77,13 +77,13 @@ export class ConnectorForm extends View {
     clearTimeout(this.#timer);
   }
 
-  async #check() {
-    const turn = ++this.#turn;
+  async #validate() {
+    const requestId = ++this.#requestId;
     const config = {...this.#config, name: this.#name || 'new'};
-    const checked = await ask('PUT', path('connector-plugins', this.#config[CLASS], 'config', 'validate'), config);
-    // An answer to what was typed before says nothing of what is there.
-    if (turn === this.#turn) {
-      this.#checked = checked;
+    const validation = await request('PUT', path('connector-plugins', this.#config[CLASS], 'config', 'validate'), config);
+    // Ignore the response to an outdated request.
+    if (requestId === this.#requestId) {
+      this.#validation = validation;
     }
   }
 
@@ -95,152 +95,152 @@ export class ConnectorForm extends View {
     }
     this.#touched.add(name);
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.attempt(() => this.#check()), PAUSE_MS);
+    this.#timer = setTimeout(() => this.attempt(() => this.#validate()), DEBOUNCE_MS);
     redraw();
   }
 
-  async #submitted(event) {
+  async #submit(event) {
     event.preventDefault();
-    this.#isAsked = true;
+    this.#wasSubmitted = true;
     this.#isBusy = true;
     redraw();
-    const isMade = await this.attempt(async () => {
+    const isSaved = await this.attempt(async () => {
       if (!this.#name) {
         throw new Error('The connector needs a name.');
       }
-      await this.#check();
-      const wrong = this.#wrong();
-      if (wrong.length) {
-        throw new Error(`${wrong.length === 1 ? 'One setting has' : `${wrong.length} settings have`} to be fixed first: ${wrong.map(one => one.value.name).join(', ')}.`);
+      await this.#validate();
+      const invalid = this.#invalidSettings();
+      if (invalid.length) {
+        throw new Error(`Fix ${invalid.length === 1 ? 'this setting' : `these ${invalid.length} settings`} first: ${invalid.map(setting => setting.value.name).join(', ')}.`);
       }
       if (this.#isNew) {
-        await ask('POST', 'connectors', {name: this.#name, config: this.#config});
+        await request('POST', 'connectors', {name: this.#name, config: this.#config});
       } else {
-        await ask('PUT', path('connectors', this.#name, 'config'), this.#config);
+        await request('PUT', path('connectors', this.#name, 'config'), this.#config);
       }
     });
     this.#isBusy = false;
-    if (isMade) {
+    if (isSaved) {
       location.hash = `#/connectors/${encodeURIComponent(this.#name)}`;
-      say(this.#isNew ? `Connector ${this.#name} is created.` : `Connector ${this.#name} is changed.`);
+      showToast(this.#isNew ? `Connector ${this.#name} created.` : `Connector ${this.#name} updated.`);
     } else {
       redraw();
       document.querySelector('[aria-invalid=true]')?.focus();
     }
   }
 
-  #wrong() {
-    return this.#checked?.configs.filter(one => one.value.errors.length) ?? [];
+  #invalidSettings() {
+    return this.#validation?.configs.filter(setting => setting.value.errors.length) ?? [];
   }
 
   draw() {
-    const at = this.#isNew ? [['Connectors', '#/connectors'], ['Create connector', '#/new/connector'], [shortClass(this.#config[CLASS])]]
-      : [['Connectors', '#/connectors'], [this.#name, `#/connectors/${encodeURIComponent(this.#name)}`], ['Change']];
-    return html`<header>${trail(...at)}</header>
-      ${this.#checked === null ? this.trouble() : html`<form class="connector" novalidate @submit=${event => this.#submitted(event)}>
+    const crumbs = this.#isNew ? [['Connectors', '#/connectors'], ['Create connector', '#/new/connector'], [shortClass(this.#config[CLASS])]]
+      : [['Connectors', '#/connectors'], [this.#name, `#/connectors/${encodeURIComponent(this.#name)}`], ['Edit']];
+    return html`<header>${breadcrumbs(...crumbs)}</header>
+      ${this.#validation === null ? this.statusMessage() : html`<form class="connector" novalidate @submit=${event => this.#submit(event)}>
         ${this.#isNew ? html`<div class="field"><label for="name">Name <i class="needed">required</i></label>
-          <input id="name" name="name" required autocomplete="off" aria-invalid=${this.#isAsked && !this.#name} .value=${live(this.#name)}
+          <input id="name" name="name" required autocomplete="off" aria-invalid=${this.#wasSubmitted && !this.#name} .value=${live(this.#name)}
             @input=${event => {
               this.#name = event.target.value.trim();
               redraw();
-            }}><p class="hint">By which the connector is known, and its offsets are kept.</p></div>` : nothing}
+            }}><p class="hint">Identifies the connector and its stored offsets.</p></div>` : nothing}
         ${this.#groups()}
-        <div class="end">${this.trouble()}
-          <p class="buttons"><label class="switch"><input type="checkbox" .checked=${this.#hasAll} @change=${event => {
-            this.#hasAll = event.target.checked;
+        <div class="end">${this.statusMessage()}
+          <p class="buttons"><label class="switch"><input type="checkbox" .checked=${this.#showAll} @change=${event => {
+            this.#showAll = event.target.checked;
             redraw();
-          }}> all settings</label>
-          <button class="main" ?disabled=${this.#isBusy}>${this.#isBusy ? 'One moment…' : this.#isNew ? 'Create' : 'Save'}</button></p></div>
+          }}> Show all settings</label>
+          <button class="main" ?disabled=${this.#isBusy}>${this.#isBusy ? 'Please wait…' : this.#isNew ? 'Create' : 'Save'}</button></p></div>
       </form>${this.#asJson()}`}`;
   }
 
   #groups() {
     const groups = new Map();
-    for (const one of this.#checked.configs) {
-      if (one.definition && one.value.visible && ![CLASS, 'name'].includes(one.value.name)) {
-        const group = one.definition.group ?? 'Settings';
-        groups.set(group, [...groups.get(group) ?? [], one]);
+    for (const setting of this.#validation.configs) {
+      if (setting.definition && setting.value.visible && ![CLASS, 'name'].includes(setting.value.name)) {
+        const group = setting.definition.group ?? 'Settings';
+        groups.set(group, [...groups.get(group) ?? [], setting]);
       }
     }
-    // What is required comes first, among the groups and in each.
-    const isRequired = one => Boolean(one.definition.required);
+    // Groups with required settings come first, and so do the required settings within a group.
+    const isRequired = setting => Boolean(setting.definition.required);
     groups.forEach(all => all.sort((a, b) => isRequired(b) - isRequired(a)));
     const order = [...groups].sort(([a, ofA], [b, ofB]) => COMMON.has(a) - COMMON.has(b) || ofB.some(isRequired) - ofA.some(isRequired));
     return order.map(([name, all]) => {
-      const isShort = !COMMON.has(name) && all.length <= SHORT;
-      const shown = all.filter(one => this.#hasAll || isShort || this.#matters(one, COMMON.has(name)));
-      return shown.length ? html`<fieldset><legend>${name}</legend>${shown.map(one => this.#field(one))}</fieldset>` : nothing;
+      const isSmall = !COMMON.has(name) && all.length <= SMALL_GROUP_SIZE;
+      const shown = all.filter(setting => this.#showAll || isSmall || this.#isImportant(setting, COMMON.has(name)));
+      return shown.length ? html`<fieldset><legend>${name}</legend>${shown.map(setting => this.#field(setting))}</fieldset>` : nothing;
     });
   }
 
-  /** Others have a default that does for a start. */
-  #matters({definition, value}, isCommon) {
+  /** Whether to show the setting initially. The others have usable defaults. */
+  #isImportant({definition, value}, isCommon) {
     return definition.required || value.name in this.#config || this.#touched.has(value.name) || value.errors.length > 0
       || (!isCommon && definition.importance === 'HIGH') || ['tasks.max', 'topics'].includes(value.name);
   }
 
   #field({definition, value}) {
     const name = definition.name;
-    const given = this.#config[name] ?? '';
-    const errors = this.#isAsked || (this.#touched.has(name) && given !== '') ? value.errors : [];
+    const current = this.#config[name] ?? '';
+    const errors = this.#wasSubmitted || (this.#touched.has(name) && current !== '') ? value.errors : [];
     const choices = definition.type === 'BOOLEAN' ? ['true', 'false'] : value.recommended_values;
-    const attributes = {id: `setting ${name}`, standard: definition.type === 'PASSWORD' ? '' : definition.default_value ?? ''};
+    const attributes = {id: `setting ${name}`, defaultValue: definition.type === 'PASSWORD' ? '' : definition.default_value ?? ''};
     return html`<div class="field"><label for=${attributes.id}>${definition.display_name && definition.display_name !== name ? definition.display_name : name}
         ${definition.required ? html`<i class="needed">required</i>` : nothing}</label>
-      ${this.#input(name, given, definition, choices, attributes, errors.length > 0)}
+      ${this.#input(name, current, definition, choices, attributes, errors.length > 0)}
       ${errors.map(error => html`<p class="wrong" id="wrong ${name}">${error}</p>`)}
       <p class="hint">${definition.display_name && definition.display_name !== name ? html`<code>${name}</code> ` : nothing}${definition.documentation}</p></div>`;
   }
 
-  #input(name, given, {type}, choices, {id, standard}, isWrong) {
+  #input(name, current, {type}, choices, {id, defaultValue}, isInvalid) {
     const set = event => this.#set(name, event.target.value);
     if (type !== 'LIST' && type !== 'CLASS' && choices.length) {
-      return html`<select id=${id} name=${name} aria-invalid=${isWrong} @change=${set}>
-        ${choices.includes(given) && given !== '' ? nothing : html`<option value=${given} selected>${given || standard || 'choose'}</option>`}
-        ${given === '' ? nothing : html`<option value="">${standard ? `${standard} (default)` : 'none'}</option>`}
-        ${choices.map(choice => html`<option value=${choice} ?selected=${choice === given}>${choice}</option>`)}</select>`;
+      return html`<select id=${id} name=${name} aria-invalid=${isInvalid} @change=${set}>
+        ${choices.includes(current) && current !== '' ? nothing : html`<option value=${current} selected>${current || defaultValue || 'Select…'}</option>`}
+        ${current === '' ? nothing : html`<option value="">${defaultValue ? `${defaultValue} (default)` : 'none'}</option>`}
+        ${choices.map(choice => html`<option value=${choice} ?selected=${choice === current}>${choice}</option>`)}</select>`;
     }
     const kind = type === 'PASSWORD' ? 'password' : 'text';
     const mode = ['INT', 'LONG', 'SHORT'].includes(type) ? 'numeric' : 'text';
-    return html`<input id=${id} name=${name} type=${kind} inputmode=${mode} autocomplete=${type === 'PASSWORD' ? 'new-password' : 'off'} spellcheck="false" placeholder=${standard}
-      aria-invalid=${isWrong} list=${choices.length ? `choices ${name}` : nothing} .value=${live(given)} @input=${set}>
+    return html`<input id=${id} name=${name} type=${kind} inputmode=${mode} autocomplete=${type === 'PASSWORD' ? 'new-password' : 'off'} spellcheck="false" placeholder=${defaultValue}
+      aria-invalid=${isInvalid} list=${choices.length ? `choices ${name}` : nothing} .value=${live(current)} @input=${set}>
       ${choices.length ? html`<datalist id="choices ${name}">${choices.map(choice => html`<option>${choice}</option>`)}</datalist>` : nothing}`;
   }
 
-  /** To keep it in a file, to make the same one elsewhere, or to begin with what somebody else has written. */
+  /** An editable JSON view, for saving, copying or pasting a configuration. */
   #asJson() {
     const secrets = this.#secrets();
-    const config = Object.fromEntries(Object.entries(this.#config).map(([name, value]) => [name, secrets.has(name) && !value.startsWith('${') ? HIDDEN : value]));
+    const config = Object.fromEntries(Object.entries(this.#config).map(([name, value]) => [name, secrets.has(name) && !value.startsWith('${') ? MASK : value]));
     const text = JSON.stringify({name: this.#name, config}, null, 2);
-    return html`<details class="as-json"><summary>As JSON, as REST and files have it</summary>
+    return html`<details class="as-json"><summary>Edit as JSON</summary>
       <textarea aria-label="Settings as JSON" spellcheck="false" rows=${Math.min(30, text.split('\n').length + 1)} .value=${text}
-        @change=${event => this.attempt(() => this.#taken(event.target.value))}></textarea></details>`;
+        @change=${event => this.attempt(() => this.#applyJson(event.target.value))}></textarea></details>`;
   }
 
-  /** Passwords, which are shown nowhere. */
+  /** Returns the names of the password settings, whose values are never shown. */
   #secrets() {
-    return new Set(this.#checked.configs.filter(one => one.definition?.type === 'PASSWORD').map(one => one.value.name));
+    return new Set(this.#validation.configs.filter(setting => setting.definition?.type === 'PASSWORD').map(setting => setting.value.name));
   }
 
-  async #taken(text) {
-    let given;
+  async #applyJson(text) {
+    let json;
     try {
-      given = JSON.parse(text);
-    } catch (broken) {
-      throw new Error(`This is no JSON: ${broken.message}`);
+      json = JSON.parse(text);
+    } catch (error) {
+      throw new Error(`Invalid JSON: ${error.message}`);
     }
-    const config = given?.config ?? given;
+    const config = json?.config ?? json;
     if (typeof config !== 'object' || Array.isArray(config)) {
-      throw new Error('This is no object of settings.');
+      throw new Error('The JSON must be an object of settings.');
     }
-    const texts = Object.entries(config).filter(([name, value]) => name !== 'name' && value !== null).map(([name, value]) => [name, String(value)]);
+    const entries = Object.entries(config).filter(([name, value]) => name !== 'name' && value !== null).map(([name, value]) => [name, String(value)]);
     const old = this.#config;
-    this.#config = Object.fromEntries(texts.map(([name, value]) => [name, value === HIDDEN ? old[name] ?? '' : value]));
+    this.#config = Object.fromEntries(entries.map(([name, value]) => [name, value === MASK ? old[name] ?? '' : value]));
     this.#config[CLASS] ??= old[CLASS];
     if (this.#isNew) {
-      this.#name = given.name ?? config.name ?? this.#name;
+      this.#name = json.name ?? config.name ?? this.#name;
     }
-    texts.forEach(([name]) => this.#touched.add(name));
-    await this.#check();
+    entries.forEach(([name]) => this.#touched.add(name));
+    await this.#validate();
   }
 }

@@ -1,96 +1,97 @@
-/** Who writes to which topic and who reads from it, as boxes and arrows, by what the platform tells of its parts. */
+/** Builds the data flow graph from the REST API's connectors, jobs, topics and groups. */
 
-import {some} from './figures.js';
+import {plural} from './figures.js';
 
-const MOST_IDLE_TOPICS = 12;
+const MAX_IDLE_TOPICS = 12;
 const INTERNAL = /^__/;
-/** Topics that the platform makes for itself. */
+/** Whether the topic is internal to Kafka or the platform. */
 export const isInternal = topic => topic.internal || INTERNAL.test(topic.name);
 
-/** @typedef {{id: string, kind: string, name: string, about: string, at: string, rate?: number, state?: string, errors: number}} Box */
+/** @typedef {{id: string, kind: string, name: string, subtitle: string, href: string, rate?: number, state?: string, errors: number}} Box */
 
 /**
- * @param told connectors, jobs, topics and groups as REST answers them
+ * @param sources the REST responses for connectors, jobs, topics and groups
  * @param {import('./figures.js').Rates} rates
- * @returns {{boxes: Box[], arrows: object[], idle: Box[], hidden: number}} idle are topics that nothing here uses, hidden is how many more of them there are
+ * @returns {{boxes: Box[], arrows: object[], idle: Box[], hidden: number}} idle are topics with no known producer or
+ *   consumer; hidden counts the idle topics that are not shown
  */
 export function graph({connectors, jobs, topics, groups}, rates) {
   const boxes = new Map();
   const arrows = [];
   const known = new Map(topics.map(topic => [topic.name, topic]));
-  const pace = (name, total) => total === undefined ? undefined : rates.of(name, total);
+  const rateOf = (name, total) => total === undefined ? undefined : rates.of(name, total);
   const topic = name => {
     if (!boxes.has(`topic ${name}`)) {
       const found = known.get(name);
-      boxes.set(`topic ${name}`, {id: `topic ${name}`, kind: 'topic', name, about: found ? '' : 'not there yet', kept: found?.kept,
-        at: `#/topics/${encodeURIComponent(name)}`, rate: pace(`topic ${name}`, found?.in), errors: found?.leaderless ?? 0,
+      boxes.set(`topic ${name}`, {id: `topic ${name}`, kind: 'topic', name, subtitle: found ? '' : 'not created yet', kept: found?.kept,
+        href: `#/topics/${encodeURIComponent(name)}`, rate: rateOf(`topic ${name}`, found?.in), errors: found?.leaderless ?? 0,
         state: found?.leaderless ? 'failed' : ''});
     }
     return `topic ${name}`;
   };
-  const writes = (from, name) => arrows.push({from, to: topic(name), rate: pace(`topic ${name}`, known.get(name)?.in)});
+  const writes = (from, name) => arrows.push({from, to: topic(name), rate: rateOf(`topic ${name}`, known.get(name)?.in)});
   const reads = (to, name, group) => {
-    const lags = groups.find(one => one.id === group)?.topics ?? {};
+    const lags = groups.find(candidate => candidate.id === group)?.topics ?? {};
     const lag = Object.hasOwn(lags, name) ? lags[name] ?? undefined : undefined;
-    // What has come, less what still waits.
-    const read = lag === undefined || !known.has(name) ? undefined : pace(`${to} ${name}`, known.get(name).in - lag);
+    // Consumed = produced - lag.
+    const read = lag === undefined || !known.has(name) ? undefined : rateOf(`${to} ${name}`, known.get(name).in - lag);
     arrows.push({from: topic(name), to, lag, rate: read});
   };
 
-  for (const {name, status, info, metrics, topics: used} of completed(connectors)) {
+  for (const {name, status, info, metrics, topics: used} of connectorList(connectors)) {
     const id = `connector ${name}`;
     const isSink = info.type === 'sink';
-    boxes.set(id, {id, kind: info.type, name, about: shortClass(info.config['connector.class']), at: `#/connectors/${encodeURIComponent(name)}`,
-      rate: pace(id, metrics.records), state: worst(status), errors: metrics.tasks.reduce((sum, task) => sum + task.errors, 0)});
-    const wanted = isSink ? (info.config.topics ?? '').split(',').map(one => one.trim()).filter(Boolean) : [];
-    new Set([...used, ...wanted]).forEach(one => isSink ? reads(id, one, info.config['consumer.override.group.id'] ?? `connect-${name}`) : writes(id, one));
+    boxes.set(id, {id, kind: info.type, name, subtitle: shortClass(info.config['connector.class']), href: `#/connectors/${encodeURIComponent(name)}`,
+      rate: rateOf(id, metrics.records), state: worstState(status), errors: metrics.tasks.reduce((sum, task) => sum + task.errors, 0)});
+    const subscribed = isSink ? (info.config.topics ?? '').split(',').map(topicName => topicName.trim()).filter(Boolean) : [];
+    new Set([...used, ...subscribed]).forEach(topicName => isSink ? reads(id, topicName, info.config['consumer.override.group.id'] ?? `connect-${name}`) : writes(id, topicName));
   }
   for (const job of jobs) {
     const id = `job ${job.name}`;
-    boxes.set(id, {id, kind: 'job', name: job.name, about: job.job, at: `#/jobs/${encodeURIComponent(job.name)}`, rate: pace(id, job.records), state: job.state, errors: 0});
-    job.reads?.forEach(one => reads(id, one, job.name));
-    job.writes?.forEach(one => writes(id, one));
+    boxes.set(id, {id, kind: 'job', name: job.name, subtitle: job.job, href: `#/jobs/${encodeURIComponent(job.name)}`, rate: rateOf(id, job.records), state: job.state, errors: 0});
+    job.reads?.forEach(topicName => reads(id, topicName, job.name));
+    job.writes?.forEach(topicName => writes(id, topicName));
   }
-  const inside = new Set([...jobs.map(job => job.name), ...Object.keys(connectors).map(name => `connect-${name}`)]);
-  for (const group of groups.filter(one => !inside.has(one.id) && Object.keys(one.topics).length)) {
+  const ownGroups = new Set([...jobs.map(job => job.name), ...Object.keys(connectors).map(name => `connect-${name}`)]);
+  for (const group of groups.filter(candidate => !ownGroups.has(candidate.id) && Object.keys(candidate.topics).length)) {
     const id = `group ${group.id}`;
-    boxes.set(id, {id, kind: 'group', name: group.id, about: group.members === null ? '' : some(group.members, 'member'), at: `#/groups/${encodeURIComponent(group.id)}`, errors: 0});
-    Object.keys(group.topics).filter(one => !isInternal(known.get(one) ?? {name: one})).forEach(one => reads(id, one, group.id));
+    boxes.set(id, {id, kind: 'group', name: group.id, subtitle: group.members === null ? '' : plural(group.members, 'member'), href: `#/groups/${encodeURIComponent(group.id)}`, errors: 0});
+    Object.keys(group.topics).filter(topicName => !isInternal(known.get(topicName) ?? {name: topicName})).forEach(topicName => reads(id, topicName, group.id));
   }
-  const idle = topics.filter(one => !isInternal(one) && !boxes.has(`topic ${one.name}`)
-    && !jobs.some(job => one.name.startsWith(`${job.name}-`) && /-(changelog|repartition)$/.test(one.name)));
-  // Those with traffic first: somebody outside writes to them.
+  const idle = topics.filter(candidate => !isInternal(candidate) && !boxes.has(`topic ${candidate.name}`)
+    && !jobs.some(job => candidate.name.startsWith(`${job.name}-`) && /-(changelog|repartition)$/.test(candidate.name)));
+  // Topics with traffic come first: an external client produces to them.
   idle.sort((a, b) => (rates.of(`topic ${b.name}`, b.in) ?? 0) - (rates.of(`topic ${a.name}`, a.in) ?? 0));
   const used = boxes.size;
-  idle.slice(0, MOST_IDLE_TOPICS).forEach(one => topic(one.name));
+  idle.slice(0, MAX_IDLE_TOPICS).forEach(candidate => topic(candidate.name));
   const all = [...boxes.values()];
-  return {boxes: all.slice(0, used), arrows, idle: all.slice(used), hidden: Math.max(0, idle.length - MOST_IDLE_TOPICS)};
+  return {boxes: all.slice(0, used), arrows, idle: all.slice(used), hidden: Math.max(0, idle.length - MAX_IDLE_TOPICS)};
 }
 
-/** A list of the connectors of an expanded GET /connectors. One that is just being created or deleted lacks some parts. */
-export function completed(connectors) {
-  return Object.entries(connectors).map(([name, one]) => ({name, status: one.status ?? {connector: {state: 'UNKNOWN'}, tasks: []},
-    info: {type: 'unknown', config: {}, ...one.info}, metrics: {tasks: [], ...one.metrics}, topics: one.topics ?? []}));
+/** Lists the connectors of an expanded GET /connectors. Fills in the parts that are missing during creation or deletion. */
+export function connectorList(connectors) {
+  return Object.entries(connectors).map(([name, connector]) => ({name, status: connector.status ?? {connector: {state: 'UNKNOWN'}, tasks: []},
+    info: {type: 'unknown', config: {}, ...connector.info}, metrics: {tasks: [], ...connector.metrics}, topics: connector.topics ?? []}));
 }
 
-/** What has this text in its name, what leads to it and what it leads to. */
-export function around({boxes, arrows, idle, hidden}, text) {
-  const fits = box => box.name.toLowerCase().includes(text.toLowerCase());
-  const found = boxes.filter(fits).map(box => box.id);
-  const kept = new Set(found);
-  for (const [here, there] of [['from', 'to'], ['to', 'from']]) {
-    const open = [...found];
-    const seen = new Set(open);
-    while (open.length) {
-      const id = open.pop();
-      kept.add(id);
-      arrows.filter(arrow => arrow[here] === id && !seen.has(arrow[there])).forEach(arrow => {
-        seen.add(arrow[there]);
-        open.push(arrow[there]);
+/** Keeps the boxes whose name contains the text, and everything upstream and downstream of them. */
+export function filterGraph({boxes, arrows, idle, hidden}, text) {
+  const matches = box => box.name.toLowerCase().includes(text.toLowerCase());
+  const found = boxes.filter(matches).map(box => box.id);
+  const included = new Set(found);
+  for (const [source, target] of [['from', 'to'], ['to', 'from']]) {
+    const pending = [...found];
+    const seen = new Set(pending);
+    while (pending.length) {
+      const id = pending.pop();
+      included.add(id);
+      arrows.filter(arrow => arrow[source] === id && !seen.has(arrow[target])).forEach(arrow => {
+        seen.add(arrow[target]);
+        pending.push(arrow[target]);
       });
     }
   }
-  return {boxes: boxes.filter(box => kept.has(box.id)), arrows: arrows.filter(arrow => kept.has(arrow.from) && kept.has(arrow.to)), idle: idle.filter(fits),
+  return {boxes: boxes.filter(box => included.has(box.id)), arrows: arrows.filter(arrow => included.has(arrow.from) && included.has(arrow.to)), idle: idle.filter(matches),
     hidden: text ? 0 : hidden};
 }
 
@@ -98,7 +99,7 @@ export function shortClass(name = '') {
   return name.split('.').at(-1).replace(/Connector$/, '').replace(/([a-z])([A-Z])/g, '$1 $2').replace(/^(Cdc|Jdbc|Http|Json)\b/, word => word.toUpperCase());
 }
 
-/** Of a connector and its tasks. */
-export function worst({connector, tasks}) {
+/** Returns FAILED if any task has failed, and otherwise the connector's state. */
+export function worstState({connector, tasks}) {
   return tasks.find(task => task.state === 'FAILED')?.state ?? connector.state;
 }

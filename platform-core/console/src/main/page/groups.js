@@ -1,18 +1,18 @@
-/** Consumer groups with their lag and offsets, and the other groups that a cluster has, such as those of Connect workers. */
+/** The pages for consumer groups, with lag and offsets, and for other groups such as those of Connect workers. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {link, parameter} from './address.js';
-import {askFor} from './dialog.js';
-import {count, some} from './figures.js';
-import {ask, get, path} from './platform.js';
+import {openDialog} from './dialog.js';
+import {count, plural} from './figures.js';
+import {request, get, path} from './platform.js';
 import {reset} from './reset.js';
 import {filterField, matches, noMatch, table} from './table.js';
-import {View, empty, state, trail} from './view.js';
+import {View, empty, state, breadcrumbs} from './view.js';
 
-const at = (...parts) => path('console', 'data', 'groups', ...parts);
+const groupsPath = (...parts) => path('console', 'data', 'groups', ...parts);
 /** A group that only commits offsets has no protocol. */
 const typeOf = group => group.protocol || 'consumer';
-const lagOf = one => one.offset === undefined || one.end === null ? null : Math.max(0, one.end - one.offset);
+const lagOf = partition => partition.offset === undefined || partition.end === null ? null : Math.max(0, partition.end - partition.offset);
 
 const GROUP_COLUMNS = [
   {title: 'Group', kind: 'name', value: group => group.id, cell: group => html`<a href=${link('groups', group.id)}>${group.id}</a>`},
@@ -23,12 +23,12 @@ const GROUP_COLUMNS = [
   {title: 'Topics', kind: 'long', value: group => Object.keys(group.topics).join(', ')},
 ];
 const PARTITION_COLUMNS = [
-  {title: 'Topic', kind: 'name', value: one => one.topic, cell: one => html`<a href=${link('topics', one.topic)}>${one.topic}</a>`},
-  {title: 'Partition', kind: 'number', value: one => one.partition},
-  {title: 'Committed offset', kind: 'number', value: one => one.offset},
-  {title: 'End offset', kind: 'number', value: one => one.end},
-  {title: 'Lag', kind: 'number', value: lagOf, cell: one => count(lagOf(one))},
-  {title: 'Member', value: one => one.member},
+  {title: 'Topic', kind: 'name', value: partition => partition.topic, cell: partition => html`<a href=${link('topics', partition.topic)}>${partition.topic}</a>`},
+  {title: 'Partition', kind: 'number', value: partition => partition.partition},
+  {title: 'Committed offset', kind: 'number', value: partition => partition.offset},
+  {title: 'End offset', kind: 'number', value: partition => partition.end},
+  {title: 'Lag', kind: 'number', value: lagOf, cell: partition => count(lagOf(partition))},
+  {title: 'Member', value: partition => partition.member},
 ];
 const MEMBER_COLUMNS = [
   {title: 'Client ID', value: member => member.client, cell: member => html`<span title=${member.id}>${member.client}</span>`},
@@ -43,13 +43,13 @@ export class Groups extends View {
   constructor() {
     super();
     this.watch(async () => {
-      ({groups: this.#groups, problems: this.#problems} = await get(at()));
+      ({groups: this.#groups, problems: this.#problems} = await get(groupsPath()));
     });
   }
 
   draw() {
     const shown = (this.#groups ?? []).filter(group => matches(group.id, ...Object.keys(group.topics)));
-    return html`<header>${trail(['Consumer groups'])}${filterField('Search groups')}</header>${this.trouble()}
+    return html`<header>${breadcrumbs(['Consumer groups'])}${filterField('Search groups')}</header>${this.statusMessage()}
       ${this.#problems.map(problem => html`<p class="trouble">${problem}</p>`)}
       ${this.#groups === null ? nothing : shown.length ? table(GROUP_COLUMNS, shown) : empty(parameter('find') ? noMatch('group') : 'There are no consumer groups yet.')}`;
   }
@@ -62,29 +62,29 @@ export class Group extends View {
   constructor(id) {
     super();
     this.#id = id;
-    this.watch(() => this.#look(), 1500);
+    this.watch(() => this.#load(), 1500);
   }
 
-  async #look() {
-    this.#group = await get(at(this.#id));
+  async #load() {
+    this.#group = await get(groupsPath(this.#id));
   }
 
   draw() {
     const group = this.#group;
-    return html`<header>${trail(['Consumer groups', '#/groups'], [this.#id])}
-        <button ?disabled=${!group?.partitions.length} @click=${() => reset(this.#id, group, () => this.#look())}>Reset offsets</button>
-        <button class="risky" @click=${() => this.#delete()}>Delete</button></header>${this.trouble()}
+    return html`<header>${breadcrumbs(['Consumer groups', '#/groups'], [this.#id])}
+        <button ?disabled=${!group?.partitions.length} @click=${() => reset(this.#id, group, () => this.#load())}>Reset offsets</button>
+        <button class="risky" @click=${() => this.#delete()}>Delete</button></header>${this.statusMessage()}
       ${group === null ? nothing : html`<p>${state(group.state)} ${membership(group)}</p>
         ${group.partitions.length ? table(PARTITION_COLUMNS, group.partitions) : nothing}
         ${group.members?.length ? html`<h2>Members</h2>${table(MEMBER_COLUMNS, group.members, {name: 'members'})}` : nothing}`}`;
   }
 
   #delete() {
-    askFor({
-      title: `Delete ${this.#id}?`, act: 'Delete', isRisky: true,
-      body: () => html`<p>Its committed offsets are deleted. Consumers that join it later begin where their <code>auto.offset.reset</code> says.</p>`,
+    openDialog({
+      title: `Delete ${this.#id}?`, submitLabel: 'Delete', isDestructive: true,
+      body: () => html`<p>Its committed offsets are deleted. Consumers that join it later start according to their <code>auto.offset.reset</code>.</p>`,
       action: async () => {
-        await ask('DELETE', at(this.#id));
+        await request('DELETE', groupsPath(this.#id));
         location.hash = '#/groups';
         return `Group ${this.#id} deleted.`;
       },
@@ -96,5 +96,5 @@ function membership(group) {
   if (group.members === null) {
     return typeOf(group) === 'consumer' ? 'The assignments of its members cannot be read.' : `A group of type ${typeOf(group)}, not a consumer group. Its members are not shown.`;
   }
-  return group.members.length ? some(group.members.length, 'member') : 'No active members';
+  return group.members.length ? plural(group.members.length, 'member') : 'No active members';
 }

@@ -1,13 +1,13 @@
-/** Stream jobs, and the plan of one. */
+/** The pages for stream jobs and their topologies. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {link} from './address.js';
-import {askFor, say} from './dialog.js';
+import {openDialog, showToast} from './dialog.js';
 import {boxName, drawing} from './drawing.js';
 import {Rates, count, rate} from './figures.js';
-import {ask, get, path} from './platform.js';
+import {request, get, path} from './platform.js';
 import {table} from './table.js';
-import {View, empty, state, tabs, trail} from './view.js';
+import {View, empty, state, tabs, breadcrumbs} from './view.js';
 
 const COLUMNS = [
   {title: 'Job', kind: 'name', value: job => job.name, cell: job => html`<a href=${link('jobs', job.name)}>${job.name}</a>`},
@@ -30,46 +30,46 @@ export class Jobs extends View {
   }
 
   draw() {
-    return html`<header>${trail(['Jobs'])}<button class="main" @click=${create}>Create job</button></header>${this.trouble()}
-      ${this.#jobs === null ? nothing : this.#jobs.length === 0 ? empty('No stream job runs.', html`<p class="hint">A job is a program for Kafka Streams in a <a href="#/plugins">plugin</a>.</p>`)
+    return html`<header>${breadcrumbs(['Jobs'])}<button class="main" @click=${create}>Create job</button></header>${this.statusMessage()}
+      ${this.#jobs === null ? nothing : this.#jobs.length === 0 ? empty('There are no stream jobs yet.', html`<p class="hint">A job is a Kafka Streams application packaged as a <a href="#/plugins">plugin</a>.</p>`)
         : table(COLUMNS, this.#jobs)}`;
   }
 }
 
 function create() {
-  askFor({
-    title: 'Create job', act: 'Create',
+  openDialog({
+    title: 'Create job', submitLabel: 'Create',
     body: () => html`<label>Name <input name="name" required maxlength="100" pattern="[a-zA-Z0-9._\\-]+" title="letters, digits, dots, _ and -" autocomplete="off" autofocus></label>
-      <label>Job or class, as its plugin has it <input name="job" required autocomplete="off" spellcheck="false"></label>
-      <label>Settings, one a line <textarea name="config" rows="4" spellcheck="false" placeholder="name=value"></textarea></label>`,
+      <label>Job or class name in the plugin <input name="job" required autocomplete="off" spellcheck="false"></label>
+      <label>Settings, one per line <textarea name="config" rows="4" spellcheck="false" placeholder="name=value"></textarea></label>`,
     action: async form => {
       const lines = form.get('config').split('\n').map(line => line.trim()).filter(Boolean);
-      const wrong = lines.find(line => !line.includes('='));
-      if (wrong) {
-        throw new Error(`“${wrong}” has no = in it.`);
+      const invalid = lines.find(line => !line.includes('='));
+      if (invalid) {
+        throw new Error(`“${invalid}” is not a setting; use name=value.`);
       }
       const config = Object.fromEntries(lines.map(line => [line.slice(0, line.indexOf('=')).trim(), line.slice(line.indexOf('=') + 1).trim()]));
-      await ask('POST', 'jobs', {name: form.get('name'), job: form.get('job').trim(), config});
+      await request('POST', 'jobs', {name: form.get('name'), job: form.get('job').trim(), config});
       location.hash = `#/jobs/${encodeURIComponent(form.get('name'))}`;
-      return `Job ${form.get('name')} is started.`;
+      return `Job ${form.get('name')} started.`;
     },
   });
 }
 
 export class Job extends View {
   #name;
-  #part;
+  #tab;
   #rates = new Rates();
   #job = null;
   #plan = null;
 
-  constructor(name, part = 'plan') {
+  constructor(name, tab = 'plan') {
     super();
     this.#name = name;
-    this.#part = part;
+    this.#tab = tab;
     this.watch(async () => {
       this.#job = await get(path('jobs', name));
-      // A plan changes with the plugin's version only, but there is none before the job runs.
+      // The topology changes only with the plugin's version, and is unavailable until the job runs.
       if (this.#job.engine && this.#plan?.version !== this.#job.plugin_version) {
         this.#plan = {version: this.#job.plugin_version, text: await get(path('jobs', name, 'plan'))};
       }
@@ -78,15 +78,15 @@ export class Job extends View {
 
   draw() {
     const job = this.#job;
-    const at = `#/jobs/${encodeURIComponent(this.#name)}`;
-    return html`<header>${trail(['Jobs', '#/jobs'], [this.#name])}<button @click=${() => this.#restart()}>Restart</button>
+    const url = `#/jobs/${encodeURIComponent(this.#name)}`;
+    return html`<header>${breadcrumbs(['Jobs', '#/jobs'], [this.#name])}<button @click=${() => this.#restart()}>Restart</button>
         <button class="risky" @click=${() => this.#delete()}>Delete</button></header>
-      ${tabs(at, this.#part, {plan: 'Plan', text: 'Plan as text', settings: 'Settings'})}${this.trouble()}
+      ${tabs(url, this.#tab, {plan: 'Topology', text: 'Topology as text', settings: 'Settings'})}${this.statusMessage()}
       ${job === null ? nothing : html`<p>${state(job.state)} ${job.detail}</p>
         ${job.engine ? html`<ul class="figures"><li><b>${rate(this.#rates.of('records', job.records))}</b> records</li><li><b>${count(job.lag)}</b> lag</li>
-          <li><b>${count(job.state_entries)}</b> entries of state</li><li><b>${count(job.late_records)}</b> late</li><li><b>${count(job.dropped_records)}</b> dropped</li>
+          <li><b>${count(job.state_entries)}</b> state entries</li><li><b>${count(job.late_records)}</b> late</li><li><b>${count(job.dropped_records)}</b> dropped</li>
           <li><b>${job.tasks}</b> tasks</li></ul>` : nothing}
-        ${{plan: () => this.#drawn(), text: () => html`<pre tabindex="0">${this.#plan?.text}</pre>`, settings: () => this.#settings()}[this.#part]?.()}`}`;
+        ${{plan: () => this.#topology(), text: () => html`<pre tabindex="0">${this.#plan?.text}</pre>`, settings: () => this.#settings()}[this.#tab]?.()}`}`;
   }
 
   #settings() {
@@ -94,33 +94,33 @@ export class Job extends View {
     return html`<dl class="config">${Object.entries(all).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
   }
 
-  #drawn() {
-    return this.#plan ? drawing(steps(this.#plan.text), {label: `Plan of ${this.#name}`, room: document.querySelector('main')?.clientWidth ?? 1000, width: 216, height: 56,
-      content: ({name, about, topic}) => topic ? html`<a class="box topic" href="#/topics/${encodeURIComponent(topic)}" title=${about}><small>${name}</small>${boxName(topic)}</a>`
-        : html`<div class="box step" title="${name} ${about}"><small>${about || 'step'}</small>${boxName(name)}</div>`}) : nothing;
+  #topology() {
+    return this.#plan ? drawing(parseTopology(this.#plan.text), {label: `Topology of ${this.#name}`, availableWidth: document.querySelector('main')?.clientWidth ?? 1000, width: 216, height: 56,
+      content: ({name, subtitle, topic}) => topic ? html`<a class="box topic" href="#/topics/${encodeURIComponent(topic)}" title=${subtitle}><small>${name}</small>${boxName(topic)}</a>`
+        : html`<div class="box step" title="${name} ${subtitle}"><small>${subtitle || 'processor'}</small>${boxName(name)}</div>`}) : nothing;
   }
 
   #restart() {
     this.attempt(async () => {
-      await ask('POST', path('jobs', this.#name, 'restart'));
-      say(`Job ${this.#name} is started again.`);
+      await request('POST', path('jobs', this.#name, 'restart'));
+      showToast(`Job ${this.#name} restarted.`);
     });
   }
 
   #delete() {
-    askFor({
-      title: `Delete ${this.#name}?`, act: 'Delete', isRisky: true, body: () => html`<p>It stops. What it has written stays.</p>`,
+    openDialog({
+      title: `Delete ${this.#name}?`, submitLabel: 'Delete', isDestructive: true, body: () => html`<p>The job stops. The records that it has written are kept.</p>`,
       action: async () => {
-        await ask('DELETE', path('jobs', this.#name));
+        await request('DELETE', path('jobs', this.#name));
         location.hash = '#/jobs';
-        return `Job ${this.#name} is deleted.`;
+        return `Job ${this.#name} deleted.`;
       },
     });
   }
 }
 
-/** A plan's text has the form of Kafka Streams' own descriptions: a step, what it is about, and the steps after it. */
-function steps(text) {
+/** Parses a topology in the format of Kafka Streams' TopologyDescription: each node, its details and its successors. */
+function parseTopology(text) {
   const boxes = [];
   const arrows = [];
   for (const line of text.split('\n')) {
@@ -136,7 +136,7 @@ function steps(text) {
       if (table) {
         arrows.push({from: table[1], to: step[1]});
       }
-      boxes.push({id: step[1], name: step[1], about: step[2] ?? '', topic: topics?.[1]});
+      boxes.push({id: step[1], name: step[1], subtitle: step[2] ?? '', topic: topics?.[1]});
     }
   }
   const known = new Set(boxes.map(box => box.id));

@@ -1,5 +1,5 @@
 /**
- * Places boxes in layers, so that arrows lead from left to right, and those of one layer so that few arrows cross. No page, no clock.
+ * Layered graph layout: arrows run from left to right, and each layer is ordered to reduce crossings. Pure.
  *
  * @typedef {{id: string, layer?: number, x?: number, y?: number}} Box
  * @typedef {{from: string, to: string, points?: number[][]}} Arrow
@@ -8,39 +8,39 @@
 const SWEEPS = 8;
 
 /**
- * @param {Box[]} boxes get x and y of their upper left corner
- * @param {Arrow[]} arrows get points, from the one box's edge to the other's
- * @param {{width: number, height: number, between: number, apart: number}} of boxes, between layers, and between the boxes of one layer
- * @param isDown whether the layers go from top to bottom
+ * @param {Box[]} boxes receive the x and y of their top left corner
+ * @param {Arrow[]} arrows receive their points, from the source's edge to the target's
+ * @param {{width: number, height: number, layerGap: number, boxGap: number}} sizes of the boxes and the gaps
+ * @param isVertical whether the layers run from top to bottom
  * @returns {{width: number, height: number}}
  */
-export function layOut(boxes, arrows, {width, height, between, apart}, isDown = false) {
-  const [along, across] = isDown ? [height, width] : [width, height];
-  const layers = layered(boxes, arrows);
+export function layOut(boxes, arrows, {width, height, layerGap, boxGap}, isVertical = false) {
+  const [along, across] = isVertical ? [height, width] : [width, height];
+  const layers = assignLayers(boxes, arrows);
   const chains = arrows.map(arrow => chain(arrow, boxes, layers));
-  const links = chains.flatMap(places => places.slice(1).map((place, i) => [places[i], place]));
+  const links = chains.flatMap(nodes => nodes.slice(1).map((node, i) => [nodes[i], node]));
   sort(layers, links);
-  const extent = spread(layers, links, across, apart);
+  const extent = spread(layers, links, across, boxGap);
   for (const layer of layers) {
-    for (const place of layer.filter(one => one.box)) {
-      const start = place.layer * (along + between);
-      [place.box.x, place.box.y] = isDown ? [place.at - across / 2, start] : [start, place.at - across / 2];
+    for (const node of layer.filter(candidate => candidate.box)) {
+      const start = node.layer * (along + layerGap);
+      [node.box.x, node.box.y] = isVertical ? [node.at - across / 2, start] : [start, node.at - across / 2];
     }
   }
   arrows.forEach((arrow, i) => {
-    arrow.points = chains[i].flatMap((place, k) => {
-      const start = place.layer * (along + between);
-      const ends = [[start, place.at], [start + along, place.at]];
-      const met = !place.box ? ends : k === 0 ? [ends[1]] : [ends[0]];
-      return isDown ? met.map(([a, b]) => [b, a]) : met;
+    arrow.points = chains[i].flatMap((node, k) => {
+      const start = node.layer * (along + layerGap);
+      const ends = [[start, node.at], [start + along, node.at]];
+      const points = !node.box ? ends : k === 0 ? [ends[1]] : [ends[0]];
+      return isVertical ? points.map(([a, b]) => [b, a]) : points;
     });
   });
-  const length = layers.length * (along + between) - between;
-  return isDown ? {width: extent, height: length} : {width: length, height: extent};
+  const length = layers.length * (along + layerGap) - layerGap;
+  return isVertical ? {width: extent, height: length} : {width: length, height: extent};
 }
 
-/** Each box stands behind all that lead to it; an arrow that would close a ring does not count. */
-function layered(boxes, arrows) {
+/** Assigns each box to a layer after all its predecessors. Ignores an arrow that would close a cycle. */
+function assignLayers(boxes, arrows) {
   const byId = new Map(boxes.map(box => [box.id, box]));
   const into = new Map(boxes.map(box => [box.id, arrows.filter(arrow => arrow.to === box.id && byId.has(arrow.from)).map(arrow => arrow.from)]));
   const depth = new Map();
@@ -53,7 +53,7 @@ function layered(boxes, arrows) {
     return depth.get(id);
   };
   boxes.forEach(box => visit(box.id, new Set()));
-  // What nothing leads to stands right before what it leads to.
+  // Move each source next to its nearest successor.
   boxes.filter(box => !into.get(box.id).length).forEach(box => {
     const next = arrows.filter(arrow => arrow.from === box.id && depth.has(arrow.to)).map(arrow => depth.get(arrow.to));
     depth.set(box.id, next.length ? Math.max(0, Math.min(...next) - 1) : 0);
@@ -63,86 +63,86 @@ function layered(boxes, arrows) {
   return layers;
 }
 
-/** The places that an arrow goes through: in layers between its boxes it needs one of its own. */
+/** Returns the nodes that an arrow passes through, adding a dummy node in each layer between its boxes. */
 function chain(arrow, boxes, layers) {
-  const place = id => layers.flat().find(one => one.box?.id === id);
-  const [from, to] = [place(arrow.from), place(arrow.to)];
-  const places = [from];
+  const nodeOf = id => layers.flat().find(candidate => candidate.box?.id === id);
+  const [from, to] = [nodeOf(arrow.from), nodeOf(arrow.to)];
+  const nodes = [from];
   for (let layer = from.layer + 1; layer < to.layer; layer++) {
-    const between = {layer};
-    layers[layer].push(between);
-    places.push(between);
+    const dummy = {layer};
+    layers[layer].push(dummy);
+    nodes.push(dummy);
   }
-  return [...places, to];
+  return [...nodes, to];
 }
 
-function neighbours(place, links, before) {
-  return links.filter(link => link[before ? 1 : 0] === place).map(link => link[before ? 0 : 1]);
+function neighbours(node, links, before) {
+  return links.filter(link => link[before ? 1 : 0] === node).map(link => link[before ? 0 : 1]);
 }
 
-/** Each stands at the mean of its neighbours, seen from the left and from the right in turn. */
+/** Orders each layer by the barycenter of its neighbours, sweeping alternately from the left and the right. */
 function sort(layers, links) {
   for (let sweep = 0; sweep < SWEEPS; sweep++) {
     const before = sweep % 2 === 0;
     for (const layer of before ? layers : layers.toReversed()) {
-      const wanted = new Map(layer.map((place, i) => {
-        const others = neighbours(place, links, before).map(other => layers[other.layer].indexOf(other) / layers[other.layer].length);
-        return [place, others.length ? mean(others) : i / layer.length];
+      const targets = new Map(layer.map((node, i) => {
+        const others = neighbours(node, links, before).map(other => layers[other.layer].indexOf(other) / layers[other.layer].length);
+        return [node, others.length ? mean(others) : i / layer.length];
       }));
-      layer.sort((a, b) => wanted.get(a) - wanted.get(b));
+      layer.sort((a, b) => targets.get(a) - targets.get(b));
     }
   }
 }
 
-const mean = numbers => numbers.reduce((sum, one) => sum + one, 0) / numbers.length;
+const mean = numbers => numbers.reduce((sum, value) => sum + value, 0) / numbers.length;
 
-/** @returns how much room the longest layer takes */
-function spread(layers, links, across, apart) {
-  const room = place => place.box ? across : apart;
+/** @returns the extent of the largest layer */
+function spread(layers, links, across, boxGap) {
+  const sizeOf = node => node.box ? across : boxGap;
   for (const layer of layers) {
     let at = 0;
-    for (const place of layer) {
-      place.at = at + room(place) / 2;
-      at += room(place) + apart;
+    for (const node of layer) {
+      node.at = at + sizeOf(node) / 2;
+      at += sizeOf(node) + boxGap;
     }
   }
   for (let sweep = 0; sweep < 4 * SWEEPS; sweep++) {
     for (const layer of sweep % 2 === 0 ? layers : layers.toReversed()) {
-      const wanted = layer.map(place => {
-        const others = [...neighbours(place, links, true), ...neighbours(place, links, false)];
-        return others.length ? mean(others.map(other => other.at)) : place.at;
+      const targets = layer.map(node => {
+        const others = [...neighbours(node, links, true), ...neighbours(node, links, false)];
+        return others.length ? mean(others.map(other => other.at)) : node.at;
       });
-      settle(layer, wanted, room, apart);
+      settle(layer, targets, sizeOf, boxGap);
     }
   }
-  const places = layers.flat();
-  const first = Math.min(0, ...places.map(place => place.at - room(place) / 2));
-  const start = places.length ? Math.min(...places.map(place => place.at - room(place) / 2)) : first;
-  places.forEach(place => {
-    place.at -= start;
+  const nodes = layers.flat();
+  const first = Math.min(0, ...nodes.map(node => node.at - sizeOf(node) / 2));
+  const start = nodes.length ? Math.min(...nodes.map(node => node.at - sizeOf(node) / 2)) : first;
+  nodes.forEach(node => {
+    node.at -= start;
   });
-  return Math.max(0, ...places.map(place => place.at + room(place) / 2));
+  return Math.max(0, ...nodes.map(node => node.at + sizeOf(node) / 2));
 }
 
-/** As near to where they want to be as their order and their size allow. */
-function settle(layer, wanted, room, apart) {
+/** Places the nodes as close to their targets as their order and sizes allow. */
+function settle(layer, targets, sizeOf, boxGap) {
   const groups = [];
-  layer.forEach((place, i) => {
-    const offset = i === 0 ? 0 : (room(layer[i - 1]) + room(place)) / 2 + apart;
-    groups.push({places: [place], offsets: [0], target: wanted[i], gap: offset});
+  layer.forEach((node, i) => {
+    const offset = i === 0 ? 0 : (sizeOf(layer[i - 1]) + sizeOf(node)) / 2 + boxGap;
+    groups.push({places: [node], offsets: [0], target: targets[i], gap: offset});
     while (groups.length > 1) {
-      const [one, two] = groups.slice(-2);
-      const end = one.target + one.offsets.at(-1);
-      if (two.target >= end + two.gap) {
+      const [left, right] = groups.slice(-2);
+      const end = left.target + left.offsets.at(-1);
+      if (right.target >= end + right.gap) {
         break;
       }
-      // They would overlap: together they stand at the mean of what they want.
-      const shift = one.offsets.at(-1) + two.gap;
-      const target = (one.target * one.places.length + (two.target - shift) * two.places.length) / (one.places.length + two.places.length);
-      groups.splice(-2, 2, {places: [...one.places, ...two.places], offsets: [...one.offsets, ...two.offsets.map(old => old + shift)], target, gap: one.gap});
+      // The groups would overlap, so merge them at the weighted mean of their targets.
+      const shift = left.offsets.at(-1) + right.gap;
+      const target = (left.target * left.places.length + (right.target - shift) * right.places.length) / (left.places.length + right.places.length);
+      groups.splice(-2, 2, {places: [...left.places, ...right.places], offsets: [...left.offsets, ...right.offsets.map(old => old + shift)], target, gap: left.gap});
     }
   });
-  groups.forEach(group => group.places.forEach((place, i) => {
-    place.at = group.target + group.offsets[i];
+  groups.forEach(group => group.places.forEach((node, i) => {
+    node.at = group.target + group.offsets[i];
   }));
 }

@@ -1,38 +1,38 @@
-/** Asks who the user is. What the browser gets for it is in a cookie that no script can read. */
+/** The login page. The session is stored in an HttpOnly cookie. */
 
 const form = document.querySelector('form');
-const trouble = document.querySelector('.trouble');
+const errorText = document.querySelector('.trouble');
 
-/** Where the user wanted to go stands behind #, and came along. */
-const go = () => location.replace('../' + location.hash);
+/** The URL fragment still holds the page that the user requested. */
+const redirect = () => location.replace('../' + location.hash);
 
-const light = localStorage.getItem('light');
-if (light) {
-  document.documentElement.dataset.light = light;
+const theme = localStorage.getItem('light');
+if (theme) {
+  document.documentElement.dataset.light = theme;
 }
 
 form.addEventListener('submit', async event => {
   event.preventDefault();
   const button = form.querySelector('button');
   button.disabled = true;
-  trouble.textContent = '';
+  errorText.textContent = '';
   try {
-    const answer = await fetch('../session', {
+    const response = await fetch('../session', {
       method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(Object.fromEntries(new FormData(form)))});
-    if (answer.ok) {
-      go();
+    if (response.ok) {
+      redirect();
       return;
     }
-    trouble.textContent = (await answer.json()).message;
+    errorText.textContent = (await response.json()).message;
   } catch {
-    trouble.textContent = 'The platform does not answer.';
+    errorText.textContent = 'The node is unreachable.';
   }
   button.disabled = false;
   form.elements.password.select();
 });
 
-// A link from elsewhere comes without the cookie, and leads here although one has logged in.
-const now = await (await fetch('../session')).json();
-if (!now.login || now.user !== null) {
-  go();
+// A cross-site link omits the cookie, so it leads here even if the user is logged in.
+const session = await (await fetch('../session')).json();
+if (!session.login || session.user !== null) {
+  redirect();
 }

@@ -1,78 +1,78 @@
-/** Calls to the platform, and whether it answers. */
+/** The REST client. It also tracks whether the node is reachable. */
 
 import {redraw} from './draw.js';
 
-const LIMIT_MS = 30_000;
-const DOWNLOAD_LIMIT_MS = 300_000;
+const TIMEOUT_MS = 30_000;
+const DOWNLOAD_TIMEOUT_MS = 300_000;
 
-/** What the platform answered instead of doing what it was asked; status 0 if it did not answer at all. */
-export class Refused extends Error {
+/** An error response; the status is 0 if there was no response. */
+export class ApiError extends Error {
   constructor(message, status) {
     super(message);
     this.status = status;
   }
 }
 
-/** Since when it does not answer; null while it does. */
-export let awaySince = null;
+/** The time at which the node became unreachable; null while it is reachable. */
+export let unreachableSince = null;
 
-function away(now) {
-  if (now !== (awaySince !== null)) {
-    awaySince = now ? new Date() : null;
+function setUnreachable(isUnreachable) {
+  if (isUnreachable !== (unreachableSince !== null)) {
+    unreachableSince = isUnreachable ? new Date() : null;
     redraw();
   }
 }
 
-/** A path below the console's own, with each part of it escaped. */
+/** Builds a path relative to the console, escaping each segment. */
 export function path(...parts) {
   return parts.map(encodeURIComponent).join('/');
 }
 
 /**
  * @param {string} method
- * @param {string} at path, relative to the page
- * @param {*} [body] a file as it is, anything else as JSON
- * @returns what was answered: JSON as a value, other types as a text, null for nothing
+ * @param {string} url relative to the page
+ * @param {*} [body] a Blob is sent unchanged, anything else as JSON
+ * @returns the parsed JSON, a string for other content types, or null for an empty body
  */
-export async function ask(method, at, body, limit = LIMIT_MS) {
-  const {answer, content} = await request(method, at, body, limit);
-  return valueOf(answer, await content.text());
+export async function request(method, url, body, timeoutMs = TIMEOUT_MS) {
+  const {answer: response, content} = await send(method, url, body, timeoutMs);
+  return parseBody(response, await content.text());
 }
 
 /** @returns {Promise<Blob>} the body exactly as it was sent */
-export async function bytesAt(at) {
-  return (await request('GET', at, undefined, DOWNLOAD_LIMIT_MS)).content;
+export async function getBlob(url) {
+  return (await send('GET', url, undefined, DOWNLOAD_TIMEOUT_MS)).content;
 }
 
-function valueOf(answer, text) {
-  return text === '' ? null : (answer.headers.get('Content-Type') ?? '').includes('json') ? JSON.parse(text) : text;
+function parseBody(response, text) {
+  return text === '' ? null : (response.headers.get('Content-Type') ?? '').includes('json') ? JSON.parse(text) : text;
 }
 
-async function request(method, at, body, limit) {
+async function send(method, url, body, timeoutMs) {
   const isFile = body instanceof Blob;
   const headers = body === undefined || isFile ? {} : {'Content-Type': 'application/json'};
-  let answer;
+  let response;
   let content;
   try {
-    answer = await fetch(at, {method, headers, body: body === undefined || isFile ? body : JSON.stringify(body), signal: AbortSignal.timeout(limit)});
-    content = await answer.blob();
-  } catch (broken) {
-    const late = broken.name === 'TimeoutError';
-    away(!late);
-    throw new Refused(late ? `no answer within ${limit / 1000} seconds` : 'the platform does not answer', 0);
+    response = await fetch(url, {method, headers, body: body === undefined || isFile ? body : JSON.stringify(body), signal: AbortSignal.timeout(timeoutMs)});
+    content = await response.blob();
+  } catch (error) {
+    const timedOut = error.name === 'TimeoutError';
+    setUnreachable(!timedOut);
+    throw new ApiError(timedOut ? `no response within ${timeoutMs / 1000} seconds` : 'the node is unreachable', 0);
   }
-  away(false);
-  if (answer.status === 401) {
-    // Whoever's session has ended is led to where one logs in.
+  setUnreachable(false);
+  if (response.status === 401) {
+    // The session has expired; reloading redirects to the login page.
     location.reload();
   }
-  if (!answer.ok) {
-    throw new Refused(valueOf(answer, await content.text())?.message ?? `${method} ${at} was answered with ${answer.status}`, answer.status);
+  if (!response.ok) {
+    throw new ApiError(parseBody(response, await content.text())?.message ?? `${method} ${url} failed with status ${response.status}`, response.status);
   }
-  return {answer, content};
+  return {answer: response, content};
 }
 
-export const get = at => ask('GET', at);
+export const get = url => request('GET', url);
 
-/** @returns what the call gives, or null if the user lacks the right to it */
-export const unlessForbidden = call => call.catch(refused => refused.status === 403 ? null : Promise.reject(refused));
+/** @returns the call's result, or null if the user lacks the permission */
+export const unlessForbidden = call => call.catch(error => error.status === 403 ? null : Promise.reject(error));

@@ -1,22 +1,22 @@
-/** The messages of one topic: the newest or from a position on, all or those with a key or a text, live if wanted. The URL holds the search. */
+/** A topic's message browser: paging, search by key or text, and live tailing. The URL holds the search. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {repeat} from './lib/lit-html/directives/repeat.js';
 import {parameter, setParameters} from './address.js';
-import {choose, chosen, problems, shortName, working, written} from './converters.js';
-import {askFor} from './dialog.js';
+import {chooseConverters, selectedConverters, converterErrors, shortName, usableConverters, serialize} from './converters.js';
+import {openDialog} from './dialog.js';
 import {redraw} from './draw.js';
 import {download} from './export.js';
-import {some, time} from './figures.js';
+import {plural, time} from './figures.js';
 import {fetchMessages, parts} from './message.js';
-import {ask, get, path} from './platform.js';
+import {request, get, path} from './platform.js';
 import {sortButton, sorted} from './table.js';
 import {View, empty} from './view.js';
 
-const AT_ONCE = 50;
-const MOST_LIVE = 500;
-/** Statuses after which the first search is repeated: not every broker knows a topic that was just created. */
-const PASSING = [0, 404, 503];
+const PAGE_SIZE = 50;
+const MAX_LIVE_RECORDS = 500;
+/** Statuses after which the first search is retried, because a new topic takes time to reach every broker. */
+const RETRIABLE_STATUSES = [0, 404, 503];
 const STARTS = {newest: 'Newest', oldest: 'Oldest', offset: 'Offset', time: 'Timestamp'};
 const COLUMNS = [
   {title: 'Timestamp', value: record => record.time},
@@ -28,90 +28,90 @@ const COLUMNS = [
 
 export class Records extends View {
   #topic;
-  #about;
+  #topicInfo;
   #query = {from: parameter('from') || 'newest', value: parameter('value'), partition: parameter('partition'), key: parameter('key'), text: parameter('text')};
-  /** What the form begins with. */
+  /** The form's initial values. */
   #initial = this.#query;
   #hourAgo = Date.now() - 3_600_000;
-  /** The last answer, without its records. */
-  #place = null;
+  /** The last response, without its records. */
+  #page = null;
   #records = [];
   #opened = new Set();
   #isLive;
   #isBusy = false;
   #mayRetry = false;
-  /** Counts searches, so that the answer to an earlier one is dropped. */
-  #turn = 0;
+  /** Counts searches, so that the response to an earlier one is dropped. */
+  #searchId = 0;
 
-  /** @param {() => object|null} about the topic, as far as it is known */
-  constructor(topic, about) {
+  /** @param {() => object|null} topicInfo returns the topic's description, or null until it has loaded */
+  constructor(topic, topicInfo) {
     super();
     this.#topic = topic;
-    this.#about = about;
+    this.#topicInfo = topicInfo;
     this.#isLive = this.#query.from === 'newest' && !parameter('before') && !parameter('after');
     this.#search();
-    this.watch(() => this.#follow(), 700);
+    this.watch(() => this.#tail(), 700);
   }
 
   #fetch(cursor) {
-    return fetchMessages(this.#topic, {limit: AT_ONCE, ...this.#query, ...cursor});
+    return fetchMessages(this.#topic, {limit: PAGE_SIZE, ...this.#query, ...cursor});
   }
 
   async #search() {
-    const turn = ++this.#turn;
+    const searchId = ++this.#searchId;
     this.#isBusy = true;
     redraw();
     await this.attempt(async () => {
-      const {page, records} = await this.#fetch({before: parameter('before'), after: parameter('after')}).catch(refused => {
-        this.#mayRetry = PASSING.includes(refused.status);
-        throw refused;
+      const {page, records} = await this.#fetch({before: parameter('before'), after: parameter('after')}).catch(error => {
+        this.#mayRetry = RETRIABLE_STATUSES.includes(error.status);
+        throw error;
       });
-      if (turn === this.#turn) {
+      if (searchId === this.#searchId) {
         this.#records = this.#query.from === 'newest' ? records : records.toReversed();
-        this.#place = page;
+        this.#page = page;
         this.#opened = new Set(records.map(record => record.id).filter(id => this.#opened.has(id)));
       }
     });
-    this.#isBusy &&= turn !== this.#turn;
+    this.#isBusy &&= searchId !== this.#searchId;
     redraw();
   }
 
-  async #follow() {
-    const turn = this.#turn;
-    if (this.#place === null && this.#mayRetry && !this.#isBusy && this.#about()) {
+  async #tail() {
+    const searchId = this.#searchId;
+    if (this.#page === null && this.#mayRetry && !this.#isBusy && this.#topicInfo()) {
       await this.#search();
-    } else if (this.#isLive && this.#place && !this.#isBusy) {
-      const {page, records} = await this.#fetch({after: this.#place.newer});
-      if (turn === this.#turn && this.#isLive) {
+    } else if (this.#isLive && this.#page && !this.#isBusy) {
+      const {page, records} = await this.#fetch({after: this.#page.newer});
+      if (searchId === this.#searchId && this.#isLive) {
         const all = [...records, ...this.#records];
-        this.#records = all.slice(0, MOST_LIVE);
-        const dropped = all.slice(MOST_LIVE);
-        this.#place = {...this.#place, newer: page.newer, ...dropped.length && {older: above(this.#place.older, dropped), more_older: true}};
+        this.#records = all.slice(0, MAX_LIVE_RECORDS);
+        const dropped = all.slice(MAX_LIVE_RECORDS);
+        this.#page = {...this.#page, newer: page.newer, ...dropped.length && {older: advanceCursor(this.#page.older, dropped), more_older: true}};
       }
     }
   }
 
-  /** The list stops moving while somebody reads a message. */
-  #toggled(record, isOpen) {
+  /** Live tailing stops when the user opens a message. */
+  #onToggle(record, isOpen) {
     this.#opened[isOpen ? 'add' : 'delete'](record.id);
     this.#isLive &&= !isOpen;
     redraw();
   }
 
   /** @param {{before?: string, after?: string}} cursor none for the first page */
-  #go(cursor, isLive) {
+  #navigate(cursor, isLive) {
     this.#isLive = isLive;
     setParameters({...this.#query, from: this.#query.from === 'newest' ? '' : this.#query.from, before: '', after: '', ...cursor}, true);
     this.#search();
   }
 
-  #submitted(event) {
+  #submit(event) {
     event.preventDefault();
     const form = new FormData(event.target);
     const from = form.get('from');
     const value = from === 'time' ? String(this.#timestamp(form.get('time'))) : from === 'offset' ? form.get('offset') || '0' : '';
     this.#query = {from, value, partition: form.get('partition') ?? '', key: form.get('key'), text: form.get('text').trim()};
-    this.#go({}, from === 'newest');
+    this.#navigate({}, from === 'newest');
   }
 
   /** The field has no milliseconds, which a link may have. */
@@ -123,82 +123,82 @@ export class Records extends View {
 
   draw() {
     const initial = this.#initial;
-    const partitions = this.#about()?.partitions.length ?? 1;
+    const partitions = this.#topicInfo()?.partitions.length ?? 1;
     const from = this.#query.from;
-    const again = event => event.target.form.requestSubmit();
-    return html`${this.trouble()}<form class="search" role="search" @submit=${event => this.#submitted(event)}>
-        <label>From <select name="from" @change=${again}>${Object.entries(STARTS).map(([id, name]) => html`<option value=${id}
+    const resubmit = event => event.target.form.requestSubmit();
+    return html`${this.statusMessage()}<form class="search" role="search" @submit=${event => this.#submit(event)}>
+        <label>From <select name="from" @change=${resubmit}>${Object.entries(STARTS).map(([id, name]) => html`<option value=${id}
           ?selected=${id === initial.from}>${name}</option>`)}</select></label>
-        <label ?hidden=${from !== 'offset'}>Offset <input name="offset" type="number" min="0" value=${initial.from === 'offset' ? initial.value : '0'} @change=${again}></label>
+        <label ?hidden=${from !== 'offset'}>Offset <input name="offset" type="number" min="0" value=${initial.from === 'offset' ? initial.value : '0'} @change=${resubmit}></label>
         <label ?hidden=${from !== 'time'}>Timestamp <input name="time" type="datetime-local" step="1"
-          value=${localTime(initial.from === 'time' ? Number(initial.value) : this.#hourAgo)} @change=${again}></label>
-        ${partitions > 1 ? html`<label>Partition <select name="partition" @change=${again}><option value="">All</option>
+          value=${localTime(initial.from === 'time' ? Number(initial.value) : this.#hourAgo)} @change=${resubmit}></label>
+        ${partitions > 1 ? html`<label>Partition <select name="partition" @change=${resubmit}><option value="">All</option>
           ${Array.from({length: partitions}, (_, i) => html`<option ?selected=${String(i) === initial.partition}>${i}</option>`)}</select></label>` : nothing}
-        <label>Key is <input name="key" type="search" autocomplete="off" placeholder="any" value=${initial.key} @search=${again}></label>
-        <label>Contains <input name="text" type="search" autocomplete="off" placeholder="any text" value=${initial.text} @search=${again}></label>
+        <label>Key is <input name="key" type="search" autocomplete="off" placeholder="any" value=${initial.key} @search=${resubmit}></label>
+        <label>Contains <input name="text" type="search" autocomplete="off" placeholder="any text" value=${initial.text} @search=${resubmit}></label>
         <button>Search</button>
         <button type="button" ?disabled=${!this.#records.length} @click=${() => download(this.#topic, this.#query, this.#records)}>Download</button>
         ${this.#converter()}
         <label class="switch" ?hidden=${from !== 'newest'}><input type="checkbox" .checked=${this.#isLive} @change=${event => this.#setLive(event.target.checked)}> Live</label>
       </form>
-      ${this.#place === null ? nothing : this.#list()}`;
+      ${this.#page === null ? nothing : this.#list()}`;
   }
 
-  /** Where everything is text, nobody has to know of converters. */
+  /** The converter button appears only if a converter is in use or some content is binary. */
   #converter() {
-    const by = this.#place?.converters;
-    const names = [by?.value, by?.key].filter(Boolean).map(one => shortName(one.name));
-    const isNeeded = names.length || Object.keys(chosen(this.#topic)).length || this.#records.some(record => [record.key.kind, record.value.kind].includes('bytes'));
-    return isNeeded ? html`<button type="button" title=${by?.value?.origin ? `as ${by.value.origin} has it` : ''}
-      @click=${() => this.attempt(() => choose(this.#topic, () => this.#search()))}>Converter: ${[...new Set(names)].join(', ') || 'none'}</button>` : nothing;
+    const converters = this.#page?.converters;
+    const names = [converters?.value, converters?.key].filter(Boolean).map(converter => shortName(converter.name));
+    const isNeeded = names.length || Object.keys(selectedConverters(this.#topic)).length || this.#records.some(record => [record.key.kind, record.value.kind].includes('bytes'));
+    return isNeeded ? html`<button type="button" title=${converters?.value?.origin ? `Settings from ${converters.value.origin}` : ''}
+      @click=${() => this.attempt(() => chooseConverters(this.#topic, () => this.#search()))}>Converter: ${[...new Set(names)].join(', ') || 'none'}</button>` : nothing;
   }
 
   #setLive(isLive) {
     this.#isLive = isLive;
     if (isLive) {
-      this.#go({}, true);
+      this.#navigate({}, true);
     }
   }
 
   #list() {
-    const {more_older: hasOlder, more_newer: hasNewer, older, newer, searched} = this.#place;
-    const isSought = this.#query.key || this.#query.text;
+    const {more_older: hasOlder, more_newer: hasNewer, older, newer, searched} = this.#page;
+    const isFiltered = this.#query.key || this.#query.text;
     const hasMore = this.#query.from === 'newest' ? hasOlder : hasNewer;
-    return html`${problems(this.#place.converters, this.#records)}${this.#records.length ? html`<div class="records" aria-busy=${this.#isBusy}>
+    return html`${converterErrors(this.#page.converters, this.#records)}${this.#records.length ? html`<div class="records" aria-busy=${this.#isBusy}>
         <div class="record head" role="group" aria-label="Sort this page by">${COLUMNS.map(column => sortButton(column))}</div>
         ${repeat(sorted(COLUMNS, this.#records), record => record.id, record => this.#row(record))}</div>`
-      : empty(isSought ? `No match in the ${some(searched, 'message')} searched.${hasMore ? ' There are more to search.' : ''}` : 'No messages.')}
-      <p class="buttons">${hasNewer && !this.#isLive ? html`<button ?disabled=${this.#isBusy} @click=${() => this.#go({after: newer}, false)}>Newer</button>` : nothing}
-        ${hasOlder ? html`<button ?disabled=${this.#isBusy} @click=${() => this.#go({before: older}, false)}>Older</button>` : nothing}</p>`;
+      : empty(isFiltered ? `No match in the ${plural(searched, 'message')} searched.${hasMore ? ' There are more to search.' : ''}` : 'No messages.')}
+      <p class="buttons">${hasNewer && !this.#isLive ? html`<button ?disabled=${this.#isBusy} @click=${() => this.#navigate({after: newer}, false)}>Newer</button>` : nothing}
+        ${hasOlder ? html`<button ?disabled=${this.#isBusy} @click=${() => this.#navigate({before: older}, false)}>Older</button>` : nothing}</p>`;
   }
 
   #row(record) {
-    return html`<details class="record" @toggle=${event => this.#toggled(record, event.target.open)}><summary>
+    return html`<details class="record" @toggle=${event => this.#onToggle(record, event.target.open)}><summary>
         <time>${time(record.time)}</time><span class="partition">${record.partition}</span><span class="offset">${record.offset}</span>
         <span class="key ${record.key.kind}">${record.key.text.slice(0, 80)}</span><span class="value ${record.value.kind}">${record.value.text.slice(0, 300)}</span></summary>
       ${this.#opened.has(record.id) ? parts(record, true) : nothing}</details>`;
   }
 
   send() {
-    const by = working(this.#place?.converters, this.#records);
-    askFor({
-      title: `Produce a message to ${this.#topic}`, act: 'Produce',
+    const converters = usableConverters(this.#page?.converters, this.#records);
+    openDialog({
+      title: `Produce a message to ${this.#topic}`, submitLabel: 'Produce',
       body: () => html`<label>Key <input name="key" autocomplete="off" placeholder="none"></label>
         <label>Value <textarea name="value" rows="6" autofocus spellcheck="false"></textarea></label>
-        ${by.value ? html`<p class="hint">As JSON. ${shortName(by.value.name)} writes it with the schema of the newest message.</p>` : nothing}
+        ${converters.value ? html`<p class="hint">Enter JSON. ${shortName(converters.value.name)} serializes it with the schema of the newest message.</p>` : nothing}
         <label class="switch"><input type="checkbox" name="none"> Tombstone (null value)</label>
-        <label>Headers, one a line <textarea name="headers" rows="2" spellcheck="false" placeholder="name: value"></textarea></label>`,
+        <label>Headers, one per line <textarea name="headers" rows="2" spellcheck="false" placeholder="name: value"></textarea></label>`,
       action: async form => {
         const headers = form.get('headers').split('\n').filter(line => line.trim()).map(line => {
           const [name, ...value] = line.split(':');
           return {name: name.trim(), value: btoa(String.fromCharCode(...new TextEncoder().encode(value.join(':').trim())))};
         });
-        const about = this.#about() ?? await get(path('console', 'data', 'topics', this.#topic));
+        const topicInfo = this.#topicInfo() ?? await get(path('console', 'data', 'topics', this.#topic));
         // Forms submit line breaks as CRLF.
         const value = form.get('value').replaceAll('\r\n', '\n');
-        const key = form.get('key') ? await written(this.#topic, 'key', form.get('key'), by) : null;
-        const content = form.get('none') ? null : await written(this.#topic, 'value', value, by);
-        const sent = await ask('POST', path('v3', 'clusters', about.cluster, 'topics', this.#topic, 'records'),
+        const key = form.get('key') ? await serialize(this.#topic, 'key', form.get('key'), converters) : null;
+        const content = form.get('none') ? null : await serialize(this.#topic, 'value', value, converters);
+        const sent = await request('POST', path('v3', 'clusters', topicInfo.cluster, 'topics', this.#topic, 'records'),
           {...key && {key: key.data}, ...content && {value: content.data}, headers: [...headers, ...key?.headers ?? [], ...content?.headers ?? []]});
         // That route reports a record's failure in the body.
         if (sent.error_code !== 200) {
@@ -213,14 +213,14 @@ export class Records extends View {
   }
 }
 
-/** Moves a cursor up past these records, so that Older shows them again. */
-function above(cursor, records) {
+/** Advances a cursor past these records, so that Older shows them again. */
+function advanceCursor(cursor, records) {
   const offsets = new Map(cursor.split(',').map(entry => entry.split(':').map(Number)));
   records.forEach(({partition, offset}) => offsets.set(partition, Math.max(offsets.get(partition) ?? 0, offset + 1)));
   return [...offsets].map(entry => entry.join(':')).join();
 }
 
-/** As a datetime-local field takes it. */
+/** Formats a time for a datetime-local field. */
 function localTime(ms) {
   const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
   return Number.isNaN(local.getTime()) ? '' : local.toISOString().slice(0, 19);

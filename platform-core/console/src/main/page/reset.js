@@ -1,75 +1,75 @@
-/** Lets a group go on elsewhere, after a look at what that changes. */
+/** The dialog that resets a group's offsets, with a preview of the change. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
-import {askFor} from './dialog.js';
+import {openDialog} from './dialog.js';
 import {redraw} from './draw.js';
-import {some} from './figures.js';
-import {ask, path} from './platform.js';
+import {plural} from './figures.js';
+import {request, path} from './platform.js';
 
 const UNITS = {minutes: 60_000, hours: 3_600_000, days: 86_400_000};
-const PLACES = {earliest: 'Earliest', latest: 'Latest', ago: 'Some time ago', time: 'Timestamp', offset: 'Offset'};
+const TARGETS = {earliest: 'Earliest', latest: 'Latest', ago: 'Relative time', time: 'Timestamp', offset: 'Offset'};
 
 /**
  * @param {{members: object[], partitions: object[]}} group
- * @param {() => Promise<void>} then is called when it is done
+ * @param {() => Promise<void>} onDone called after the reset
  */
-export function reset(id, group, then) {
-  // Of a topic that is deleted there is nothing to go on from.
-  const topics = [...new Set(group.partitions.filter(one => one.end !== null).map(one => one.topic))];
-  const asked = {topics: new Set(topics), to: 'earliest', offset: 0, time: '', ago: 1, unit: 'hours'};
+export function reset(id, group, onDone) {
+  // A deleted topic has no offsets to reset to.
+  const topics = [...new Set(group.partitions.filter(entry => entry.end !== null).map(entry => entry.topic))];
+  const form = {topics: new Set(topics), to: 'earliest', offset: 0, time: '', ago: 1, unit: 'hours'};
   let changes = null;
   let problem = '';
-  let turn = 0;
-  const place = () => asked.to === 'ago' ? {to: 'time', value: Math.max(0, Date.now() - asked.ago * UNITS[asked.unit])}
-    : asked.to === 'time' ? {to: 'time', value: new Date(asked.time).getTime() || 0} : asked.to === 'offset' ? {to: 'offset', value: asked.offset} : {to: asked.to};
-  const send = preview => ask('POST', path('console', 'data', 'groups', id, 'offsets'), {topics: [...asked.topics], preview, ...place()});
-  const look = async change => {
-    Object.assign(asked, change);
-    const now = ++turn;
+  let latestRequest = 0;
+  const target = () => form.to === 'ago' ? {to: 'time', value: Math.max(0, Date.now() - form.ago * UNITS[form.unit])}
+    : form.to === 'time' ? {to: 'time', value: new Date(form.time).getTime() || 0} : form.to === 'offset' ? {to: 'offset', value: form.offset} : {to: form.to};
+  const send = preview => request('POST', path('console', 'data', 'groups', id, 'offsets'), {topics: [...form.topics], preview, ...target()});
+  const refreshPreview = async change => {
+    Object.assign(form, change);
+    const requestId = ++latestRequest;
     changes = null;
-    problem = asked.topics.size ? '' : 'Choose a topic.';
-    if (asked.topics.size && (asked.to !== 'time' || asked.time)) {
-      let found = null;
+    problem = form.topics.size ? '' : 'Choose a topic.';
+    if (form.topics.size && (form.to !== 'time' || form.time)) {
+      let response = null;
       try {
-        found = await send(true);
-      } catch (refused) {
-        problem = now === turn ? refused.message : problem;
+        response = await send(true);
+      } catch (error) {
+        problem = requestId === latestRequest ? error.message : problem;
       }
-      // What was asked before says nothing of what is chosen now.
-      changes = now === turn ? found?.changes ?? null : changes;
+      // Ignore the response to an outdated request.
+      changes = requestId === latestRequest ? response?.changes ?? null : changes;
     }
     redraw();
   };
-  const choose = (topic, isChosen) => {
-    asked.topics[isChosen ? 'add' : 'delete'](topic);
-    look({});
+  const selectTopic = (topic, isChosen) => {
+    form.topics[isChosen ? 'add' : 'delete'](topic);
+    refreshPreview({});
   };
-  const number = (name, event) => look({[name]: Math.max(0, Math.floor(Number(event.target.value) || 0))});
-  askFor({
-    title: `Reset the offsets of ${id}`, act: 'Reset', isRisky: true,
-    body: () => html`${group.members?.length ? html`<p class="trouble">The group has ${some(group.members.length, 'active member')}. Stop its consumers first.</p>` : nothing}
+  const number = (name, event) => refreshPreview({[name]: Math.max(0, Math.floor(Number(event.target.value) || 0))});
+  openDialog({
+    title: `Reset the offsets of ${id}`, submitLabel: 'Reset', isDestructive: true,
+    body: () => html`${group.members?.length ? html`<p class="trouble">The group has ${plural(group.members.length, 'active member')}. Stop its consumers first.</p>` : nothing}
       ${topics.length > 1 ? html`<fieldset class="several"><legend>Topics</legend>${topics.map(topic => html`<label class="switch"><input type="checkbox"
-        .checked=${asked.topics.has(topic)} @change=${event => choose(topic, event.target.checked)}> ${topic}</label>`)}</fieldset>` : nothing}
-      <label>Reset to <select name="to" autofocus @change=${event => look({to: event.target.value})}>${Object.entries(PLACES).map(([to, name]) => html`<option value=${to}>${name}</option>`)}</select></label>
-      ${asked.to === 'offset' ? html`<label>Offset <input type="number" min="0" .value=${String(asked.offset)} @change=${event => number('offset', event)}></label>` : nothing}
-      ${asked.to === 'time' ? html`<label>Timestamp <input type="datetime-local" step="1" required @change=${event => look({time: event.target.value})}></label>` : nothing}
-      ${asked.to === 'ago' ? html`<div class="pair"><label>How long ago <input type="number" min="1" .value=${String(asked.ago)} @change=${event => number('ago', event)}></label>
-        <label>in <select @change=${event => look({unit: event.target.value})}>${Object.keys(UNITS).map(unit => html`<option ?selected=${unit === asked.unit}>${unit}</option>`)}</select></label></div>` : nothing}
+        .checked=${form.topics.has(topic)} @change=${event => selectTopic(topic, event.target.checked)}> ${topic}</label>`)}</fieldset>` : nothing}
+      <label>Reset to <select name="to" autofocus @change=${event => refreshPreview({to: event.target.value})}>${Object.entries(TARGETS).map(([to, name]) => html`<option value=${to}>${name}</option>`)}</select></label>
+      ${form.to === 'offset' ? html`<label>Offset <input type="number" min="0" .value=${String(form.offset)} @change=${event => number('offset', event)}></label>` : nothing}
+      ${form.to === 'time' ? html`<label>Timestamp <input type="datetime-local" step="1" required @change=${event => refreshPreview({time: event.target.value})}></label>` : nothing}
+      ${form.to === 'ago' ? html`<div class="pair"><label>How long ago <input type="number" min="1" .value=${String(form.ago)} @change=${event => number('ago', event)}></label>
+        <label>Unit <select @change=${event => refreshPreview({unit: event.target.value})}>${Object.keys(UNITS).map(unit => html`<option ?selected=${unit === form.unit}>${unit}</option>`)}</select></label></div>` : nothing}
       ${problem ? html`<p class="trouble" role="alert">${problem}</p>` : changes === null ? nothing : preview(changes, topics.length > 1)}`,
     action: async () => {
-      if (!asked.topics.size) {
+      if (!form.topics.size) {
         throw new Error('Choose a topic.');
       }
       await send(false);
-      await then();
+      await onDone();
       return `Offsets of ${id} reset.`;
     },
   });
-  look({});
+  refreshPreview({});
 }
 
 function preview(changes, hasTopics) {
-  return html`<div class="scroll short" tabindex="0" role="region" aria-label="What changes"><table><thead><tr>${hasTopics ? html`<th>Topic</th>` : nothing}<th class="number">Partition</th>
-    <th class="number">Current offset</th><th class="number">New offset</th></tr></thead><tbody>${changes.map(one => html`<tr>${hasTopics ? html`<td>${one.topic}</td>` : nothing}
-    <td class="number">${one.partition}</td><td class="number">${one.from ?? '–'}</td><td class="number">${one.to}</td></tr>`)}</tbody></table></div>`;
+  return html`<div class="scroll short" tabindex="0" role="region" aria-label="Preview of the new offsets"><table><thead><tr>${hasTopics ? html`<th>Topic</th>` : nothing}<th class="number">Partition</th>
+    <th class="number">Current offset</th><th class="number">New offset</th></tr></thead><tbody>${changes.map(entry => html`<tr>${hasTopics ? html`<td>${entry.topic}</td>` : nothing}
+    <td class="number">${entry.partition}</td><td class="number">${entry.from ?? '–'}</td><td class="number">${entry.to}</td></tr>`)}</tbody></table></div>`;
 }

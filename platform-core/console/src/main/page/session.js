@@ -1,20 +1,20 @@
-/** Who uses the page, where one has to log in. */
+/** The logged-in user, on a secured node. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {redraw} from './draw.js';
-import {ask, get} from './platform.js';
+import {request, get} from './platform.js';
 
 let user = null;
 
-get('session').then(now => {
-  user = now.user;
+get('session').then(session => {
+  user = session.user;
   redraw();
 }, () => {});
 
-async function leave() {
-  await ask('DELETE', 'session');
+async function logOut() {
+  await request('DELETE', 'session');
   location.reload();
 }
 
-/** Nothing where nobody has logged in by the page. */
-export const who = () => user === null ? nothing : html`<p class="user"><span>${user}</span> <button class="small" @click=${leave}>Log out</button></p>`;
+/** Renders nothing without a browser session. */
+export const userMenu = () => user === null ? nothing : html`<p class="user"><span>${user}</span> <button class="small" @click=${logOut}>Log out</button></p>`;

@@ -1,11 +1,11 @@
 /** The settings of a topic: overrides first, then the ones that are changed most often. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
-import {askFor} from './dialog.js';
+import {openDialog} from './dialog.js';
 import {redraw} from './draw.js';
-import {ask, get, path} from './platform.js';
+import {request, get, path} from './platform.js';
 import {filterField, matches, noMatch} from './table.js';
-import {example, hasUnit, parsed, readable} from './units.js';
+import {example, hasUnit, parseValue, formatValue} from './units.js';
 import {View, empty} from './view.js';
 
 const COMMON = ['cleanup.policy', 'retention.ms', 'retention.bytes', 'max.message.bytes', 'min.insync.replicas', 'compression.type'];
@@ -13,44 +13,44 @@ const COMMON = ['cleanup.policy', 'retention.ms', 'retention.bytes', 'max.messag
 const rank = ({name, changed, fixed}) => changed ? -1 : COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.length + Number(fixed);
 
 export class TopicSettings extends View {
-  #at;
+  #url;
   #settings = null;
 
   constructor(topic) {
     super();
-    this.#at = path('console', 'data', 'topics', topic, 'config');
-    // A broker may report a change only some time after it was confirmed.
+    this.#url = path('console', 'data', 'topics', topic, 'config');
+    // A broker may report a change only some time after confirming it.
     this.watch(() => this.#load(), 5000);
   }
 
   async #load() {
-    const {settings} = await get(this.#at);
+    const {settings} = await get(this.#url);
     // Kafka's documentation is HTML.
-    this.#settings = settings.map(one => ({...one, readable: readable(one.name, one.value), documentation: one.documentation?.replace(/<[^>]+>/g, '')}))
+    this.#settings = settings.map(setting => ({...setting, readable: formatValue(setting.name, setting.value), documentation: setting.documentation?.replace(/<[^>]+>/g, '')}))
       .sort((a, b) => rank(a) - rank(b));
   }
 
   draw() {
     if (this.#settings === null) {
-      return this.trouble();
+      return this.statusMessage();
     }
-    const shown = this.#settings.filter(one => matches(one.name, one.value, one.readable, one.documentation));
+    const shown = this.#settings.filter(setting => matches(setting.name, setting.value, setting.readable, setting.documentation));
     return html`<p>${filterField('Search settings')}</p>
-      ${shown.length ? html`<div class="settings">${shown.map(one => this.#row(one))}</div>` : empty(noMatch('setting'))}`;
+      ${shown.length ? html`<div class="settings">${shown.map(setting => this.#row(setting))}</div>` : empty(noMatch('setting'))}`;
   }
 
-  #row(one) {
-    return html`<div class="setting ${one.changed ? 'changed' : ''}"><code>${one.name}</code>
-      <div><span>${one.readable ?? (one.value === '' ? '(empty)' : one.value ?? '(not shown)')}</span>
-        ${one.readable ? html`<small>${one.value}</small>` : nothing} ${one.changed ? html`<small class="state">override</small>` : nothing}</div>
-      ${one.fixed ? html`<small>read-only</small>` : html`<button class="small" @click=${() => this.#change(one)} aria-label="Change ${one.name}">Change</button>`}
-      ${one.documentation ? html`<p class="hint">${one.documentation}</p>` : nothing}</div>`;
+  #row(setting) {
+    return html`<div class="setting ${setting.changed ? 'changed' : ''}"><code>${setting.name}</code>
+      <div><span>${setting.readable ?? (setting.value === '' ? '(empty)' : setting.value ?? '(not shown)')}</span>
+        ${setting.readable ? html`<small>${setting.value}</small>` : nothing} ${setting.changed ? html`<small class="state">override</small>` : nothing}</div>
+      ${setting.fixed ? html`<small>read-only</small>` : html`<button class="small" @click=${() => this.#change(setting)} aria-label="Change ${setting.name}">Change</button>`}
+      ${setting.documentation ? html`<p class="hint">${setting.documentation}</p>` : nothing}</div>`;
   }
 
   #change({name, value, changed}) {
     let typed = value ?? '';
-    askFor({
-      title: `Change ${name}`, act: 'Save',
+    openDialog({
+      title: `Change ${name}`, submitLabel: 'Save',
       body: () => html`<label>Value <input name="value" value=${value ?? ''} autocomplete="off" autofocus @input=${event => {
           typed = event.target.value;
           redraw();
@@ -58,7 +58,7 @@ export class TopicSettings extends View {
         ${hasUnit(name) ? html`<p class="hint">${example(name)}</p><p><output>${preview(name, typed)}</output></p>` : nothing}
         ${changed ? html`<label class="switch"><input type="checkbox" name="default"> Reset to the default</label>` : nothing}`,
       action: async form => {
-        await ask('PUT', this.#at, {[name]: form.get('default') ? null : parsed(name, form.get('value'))});
+        await request('PUT', this.#url, {[name]: form.get('default') ? null : parseValue(name, form.get('value'))});
         await this.#load();
         return `${name} saved.`;
       },
@@ -66,11 +66,11 @@ export class TopicSettings extends View {
   }
 }
 
-/** Nothing while it cannot be read: the user may still be typing. */
+/** Returns an empty string for invalid input, because the user may still be typing. */
 function preview(name, typed) {
   try {
-    const value = parsed(name, typed);
-    return readable(name, value) ? `${value} = ${readable(name, value)}` : value;
+    const value = parseValue(name, typed);
+    return formatValue(name, value) ? `${value} = ${formatValue(name, value)}` : value;
   } catch {
     return '';
   }

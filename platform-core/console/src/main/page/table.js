@@ -11,8 +11,8 @@ export const NATURAL = new Intl.Collator('en', {numeric: true});
 /**
  * @typedef {object} Column
  * @property {string} title
- * @property {(row) => string|number|null|undefined} [value] to sort by; a column without one has buttons, and its title is for screen readers
- * @property {(row) => unknown} [cell] what is shown, if not the value
+ * @property {(row) => string|number|null|undefined} [value] the sort key; a column without one has buttons, and its title is for screen readers
+ * @property {(row) => unknown} [cell] renders the cell; the default is the value
  * @property {'number'|'name'|'long'} [kind]
  * @property {string} [hint]
  */
@@ -24,9 +24,13 @@ function direction(column, name) {
   return parameter(name) === idOf(column) ? 1 : parameter(name) === `-${idOf(column)}` ? -1 : 0;
 }
 
-/** Unknown values come last in both directions. @param {string} name of the URL's parameter */
+/**
+ * Sorts rows by the selected column. Unknown values come last in both directions.
+ *
+ * @param {string} name the URL parameter that holds the sort order
+ */
 export function sorted(columns, rows, name = 'sort') {
-  const column = columns.find(one => one.value && direction(one, name));
+  const column = columns.find(candidate => candidate.value && direction(candidate, name));
   if (!column) {
     return rows;
   }
@@ -37,19 +41,19 @@ export function sorted(columns, rows, name = 'sort') {
   });
 }
 
-/** Ascending, descending, then the page's own order again. */
+/** Cycles through ascending, descending and the page's default order. */
 export function sortButton(column, name = 'sort') {
-  const now = direction(column, name);
-  return html`<button type="button" class="sort ${['down', '', 'up'][now + 1]}" title=${column.hint ?? nothing} @click=${() => {
-    setParameters({[name]: now === 0 ? idOf(column) : now > 0 ? `-${idOf(column)}` : ''});
+  const current = direction(column, name);
+  return html`<button type="button" class="sort ${['down', '', 'up'][current + 1]}" title=${column.hint ?? nothing} @click=${() => {
+    setParameters({[name]: current === 0 ? idOf(column) : current > 0 ? `-${idOf(column)}` : ''});
     redraw();
   }}>${column.title}</button>`;
 }
 
 /**
  * @param {Column[]} columns
- * @param {{name?: string, key?: (row) => string}} options name of the URL's parameter, where a page has two tables; key, where rows have buttons that must
- *   keep the focus when other rows come and go
+ * @param {{name?: string, key?: (row) => string}} options name is the URL parameter, for pages with two tables; key
+ *   identifies rows, so that their buttons keep the focus when other rows are added or removed
  */
 export function table(columns, rows, {name = 'sort', key = (_, index) => index} = {}) {
   return html`<div class="scroll"><table><thead><tr>${columns.map(column => html`<th scope="col" class=${column.kind ?? nothing}
@@ -59,7 +63,7 @@ export function table(columns, rows, {name = 'sort', key = (_, index) => index} 
       class=${column.value ? column.kind ?? nothing : 'actions'}>${(column.cell ?? column.value)(row) ?? '–'}</td>`)}</tr>`)}</tbody></table></div>`;
 }
 
-/** The field for {@link matches}. */
+/** Renders the search field that {@link matches} reads. */
 export function filterField(label) {
   return html`<input type="search" class="find" placeholder="Search" aria-label=${label} .defaultValue=${parameter('find')} @input=${event => {
     setParameters({find: event.target.value});
@@ -67,10 +71,10 @@ export function filterField(label) {
   }}>`;
 }
 
-/** Whether one of the texts contains what is in the filter field, in any case. */
+/** Whether any of the strings contains the search field's text, ignoring case. */
 export function matches(...texts) {
-  const wanted = parameter('find').trim().toLowerCase();
-  return texts.some(text => (text ?? '').toLowerCase().includes(wanted));
+  const search = parameter('find').trim().toLowerCase();
+  return texts.some(text => (text ?? '').toLowerCase().includes(search));
 }
 
 export const noMatch = what => `No ${what} matches “${parameter('find')}”.`;

@@ -1,36 +1,36 @@
-/** All topics, and one with its messages, partitions, consumers and settings. */
+/** The topic list, and the topic page with its messages, partitions, consumers and settings. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {link, parameter, setParameters} from './address.js';
-import {askFor} from './dialog.js';
+import {openDialog} from './dialog.js';
 import {redraw} from './draw.js';
-import {Rates, count, rate, size, some} from './figures.js';
+import {Rates, count, rate, size, plural} from './figures.js';
 import {isInternal} from './graph.js';
-import {ask, get, path} from './platform.js';
+import {request, get, path} from './platform.js';
 import {Records} from './records.js';
 import {TopicSettings} from './settings.js';
 import {NATURAL, filterField, matches, noMatch, table} from './table.js';
-import {View, empty, state, tabs, trail} from './view.js';
+import {View, empty, state, tabs, breadcrumbs} from './view.js';
 
 const TOPIC_COLUMNS = [
   {title: 'Topic', kind: 'name', value: topic => topic.name, cell: topic => html`<a href=${link('topics', topic.name)}>${topic.name}</a> ${health(topic)}`},
   {title: 'Rate', kind: 'number', hint: 'Messages produced per second', value: topic => topic.rate, cell: topic => rate(topic.rate)},
-  {title: 'Messages', kind: 'number', hint: 'End offsets less start offsets, which counts transaction markers and compacted messages, too',
+  {title: 'Messages', kind: 'number', hint: 'End offsets minus start offsets. Includes transaction markers and compacted messages',
     value: topic => topic.kept, cell: topic => count(topic.kept)},
-  {title: 'Size', kind: 'number', hint: 'Of all replicas. Requires the Describe ACL on the cluster', value: topic => topic.bytes, cell: topic => size(topic.bytes)},
+  {title: 'Size', kind: 'number', hint: 'Total of all replicas. Requires the Describe ACL on the cluster', value: topic => topic.bytes, cell: topic => size(topic.bytes)},
   {title: 'Partitions', kind: 'number', value: topic => topic.partitions || null},
-  {title: 'Replicas', kind: 'number', value: topic => topic.replicas || null},
+  {title: 'Replication factor', kind: 'number', value: topic => topic.replicas || null},
 ];
 const PARTITION_COLUMNS = [
-  {title: 'Partition', kind: 'number', value: one => one.partition},
-  {title: 'Start offset', kind: 'number', value: one => one.begin < 0 ? null : one.begin},
-  {title: 'End offset', kind: 'number', value: one => one.end < 0 ? null : one.end},
-  {title: 'Leader', kind: 'number', value: one => one.leader, cell: one => one.leader < 0 ? html`<span class="state bad">none</span>` : one.leader},
-  {title: 'Replicas', value: one => one.replicas.join(', ')},
-  {title: 'In-sync replicas', value: one => one.in_sync.join(', ')},
+  {title: 'Partition', kind: 'number', value: partition => partition.partition},
+  {title: 'Start offset', kind: 'number', value: partition => partition.begin < 0 ? null : partition.begin},
+  {title: 'End offset', kind: 'number', value: partition => partition.end < 0 ? null : partition.end},
+  {title: 'Leader', kind: 'number', value: partition => partition.leader, cell: partition => partition.leader < 0 ? html`<span class="state bad">none</span>` : partition.leader},
+  {title: 'Replicas', value: partition => partition.replicas.join(', ')},
+  {title: 'In-sync replicas', value: partition => partition.in_sync.join(', ')},
 ];
 const TABS = {messages: 'Messages', partitions: 'Partitions', consumers: 'Consumers', settings: 'Settings'};
-/** In links that earlier versions made. */
+/** Tab names in links from earlier versions. */
 const FORMER_TABS = new Map([['records', 'messages'], ['readers', 'consumers']]);
 
 function health(topic) {
@@ -53,29 +53,29 @@ export class Topics extends View {
   draw() {
     const hasInternal = parameter('internal') === 'true';
     const shown = (this.#topics ?? []).filter(topic => (hasInternal || !isInternal(topic)) && matches(topic.name));
-    return html`<header>${trail(['Topics'])}${filterField('Search topics')}
+    return html`<header>${breadcrumbs(['Topics'])}${filterField('Search topics')}
       <label class="switch"><input type="checkbox" .checked=${hasInternal} @change=${event => {
         setParameters({internal: event.target.checked ? 'true' : ''});
         redraw();
       }}> Show internal topics</label>
       <button class="main" @click=${create}>Create topic</button></header>
-      ${this.trouble()}
+      ${this.statusMessage()}
       ${this.#topics === null ? nothing : shown.length ? table(TOPIC_COLUMNS, shown) : empty(parameter('find') ? noMatch('topic') : 'There are no topics yet.')}`;
   }
 }
 
 function create() {
-  askFor({
-    title: 'Create topic', act: 'Create',
+  openDialog({
+    title: 'Create topic', submitLabel: 'Create',
     body: () => html`<label>Name <input name="name" required maxlength="249" pattern="[a-zA-Z0-9._\\-]+" title="letters, digits, dots, _ and -" autocomplete="off" autofocus></label>
       <label>Partitions <input name="partitions" type="number" min="1" max="10000" placeholder="default"></label>
       <label>Replication factor <input name="replicas" type="number" min="1" max="32767" placeholder="default"></label>
-      <label>Cleanup <select name="policy"><option value="">Delete after the default retention time</option>
+      <label>Cleanup policy <select name="policy"><option value="">Delete after the default retention time</option>
         <option value="compact">Compact: keep the latest message of each key</option><option value="keep">Keep forever</option></select></label>`,
     action: async form => {
       const config = {compact: {'cleanup.policy': 'compact'}, keep: {'retention.ms': '-1', 'retention.bytes': '-1'}}[form.get('policy')] ?? {};
       const number = name => form.get(name) ? Number(form.get(name)) : null;
-      await ask('POST', 'console/data/topics', {name: form.get('name'), partitions: number('partitions'), replicas: number('replicas'), config});
+      await request('POST', 'console/data/topics', {name: form.get('name'), partitions: number('partitions'), replicas: number('replicas'), config});
       location.hash = link('topics', form.get('name'));
       return `Topic ${form.get('name')} created.`;
     },
@@ -84,25 +84,25 @@ function create() {
 
 export class Topic extends View {
   #name;
-  #at;
-  #part;
-  /** Of a tab that has a view of its own. */
+  #url;
+  #tab;
+  /** The current tab's view, if it has its own. */
   #view = null;
   #topic = null;
   #groups = null;
 
-  constructor(name, part = 'messages') {
+  constructor(name, tab = 'messages') {
     super();
     this.#name = name;
-    this.#at = path('console', 'data', 'topics', name);
-    this.#part = FORMER_TABS.get(part) ?? part;
+    this.#url = path('console', 'data', 'topics', name);
+    this.#tab = FORMER_TABS.get(tab) ?? tab;
     this.watch(async () => {
-      this.#topic = await get(this.#at);
-      if (this.#part === 'consumers') {
+      this.#topic = await get(this.#url);
+      if (this.#tab === 'consumers') {
         this.#groups = (await get('console/data/groups')).groups.filter(group => Object.hasOwn(group.topics, name));
       }
     });
-    this.#view = this.#part === 'messages' ? new Records(name, () => this.#topic) : this.#part === 'settings' ? new TopicSettings(name) : null;
+    this.#view = this.#tab === 'messages' ? new Records(name, () => this.#topic) : this.#tab === 'settings' ? new TopicSettings(name) : null;
   }
 
   close() {
@@ -112,19 +112,19 @@ export class Topic extends View {
 
   draw() {
     const isUserTopic = this.#topic !== null && !this.#topic.internal;
-    return html`<header>${trail(['Topics', '#/topics'], [this.#name])}
-        ${this.#part === 'messages' && !this.#topic?.internal ? html`<button @click=${() => this.#view.send()}>Produce message</button>` : nothing}
-        ${this.#part === 'partitions' && isUserTopic ? html`<button @click=${() => this.#addPartitions()}>Add partitions</button>` : nothing}
+    return html`<header>${breadcrumbs(['Topics', '#/topics'], [this.#name])}
+        ${this.#tab === 'messages' && !this.#topic?.internal ? html`<button @click=${() => this.#view.send()}>Produce message</button>` : nothing}
+        ${this.#tab === 'partitions' && isUserTopic ? html`<button @click=${() => this.#addPartitions()}>Add partitions</button>` : nothing}
         ${this.#topic?.internal ? html`<span class="state">internal</span>` : html`<button class="risky" ?disabled=${!isUserTopic} @click=${() => this.#delete()}>Delete</button>`}</header>
-      ${tabs(link('topics', this.#name), this.#part, TABS)}
-      ${this.#view && !this.problem ? nothing : this.trouble()}${this.#content()}`;
+      ${tabs(link('topics', this.#name), this.#tab, TABS)}
+      ${this.#view && !this.problem ? nothing : this.statusMessage()}${this.#content()}`;
   }
 
   #content() {
-    switch (this.#part) {
+    switch (this.#tab) {
       case 'partitions': return this.#topic && table(PARTITION_COLUMNS, this.#topic.partitions);
       case 'consumers': return this.#groups && this.#consumers();
-      // Both would say that there is no such topic.
+      // Otherwise both views would report that the topic does not exist.
       default: return this.problem && this.#topic === null ? nothing : this.#view?.draw();
     }
   }
@@ -139,30 +139,30 @@ export class Topic extends View {
   }
 
   #addPartitions() {
-    const now = this.#topic.partitions.length;
-    askFor({
-      title: `Add partitions to ${this.#name}`, act: 'Add',
-      body: () => html`<p>The topic has ${some(now, 'partition')}. Partitions cannot be removed.</p>
-        <label>New total <input name="total" type="number" required min=${now + 1} max=${Math.max(10_000, now + 1)} value=${now + 1} autofocus></label>
-        <p class="hint">Existing messages stay where they are. New messages of a key may go to another partition than its earlier ones, and be consumed before them.</p>`,
+    const current = this.#topic.partitions.length;
+    openDialog({
+      title: `Add partitions to ${this.#name}`, submitLabel: 'Add',
+      body: () => html`<p>The topic has ${plural(current, 'partition')}. Partitions cannot be removed.</p>
+        <label>New total <input name="total" type="number" required min=${current + 1} max=${Math.max(10_000, current + 1)} value=${current + 1} autofocus></label>
+        <p class="hint">Existing messages stay where they are. New messages of a key may go to a different partition than its earlier ones, and so be consumed out of order.</p>`,
       action: async form => {
         const total = Number(form.get('total'));
-        await ask('POST', `${this.#at}/partitions`, {total});
-        return `Topic ${this.#name} has ${total} partitions now.`;
+        await request('POST', `${this.#url}/partitions`, {total});
+        return `Topic ${this.#name} now has ${total} partitions.`;
       },
     });
   }
 
   #delete() {
-    askFor({
-      title: `Delete ${this.#name}?`, act: 'Delete', isRisky: true,
+    openDialog({
+      title: `Delete ${this.#name}?`, submitLabel: 'Delete', isDestructive: true,
       body: () => html`<p>All its messages are deleted. This cannot be undone.</p>
         <label>Type the topic’s name to confirm <input name="sure" autocomplete="off" autofocus></label>`,
       action: async form => {
         if (form.get('sure') !== this.#name) {
-          throw new Error(`That is not ${this.#name}.`);
+          throw new Error(`The name does not match ${this.#name}.`);
         }
-        await ask('DELETE', this.#at);
+        await request('DELETE', this.#url);
         location.hash = '#/topics';
         return `Topic ${this.#name} deleted.`;
       },

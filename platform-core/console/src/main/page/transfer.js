@@ -1,4 +1,4 @@
-/** Takes data out of the page: to the clipboard, or into a file. */
+/** Copies data to the clipboard or saves it as a file. */
 
 /** Long enough for the browser to have opened the file. */
 const KEEP_URL_MS = 60_000;

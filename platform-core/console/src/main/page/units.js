@@ -1,4 +1,4 @@
-/** Values of settings in units that people use, and back. BigInt throughout, since Kafka's longs do not fit into a number. */
+/** Formats and parses setting values with units. Uses BigInt, because Kafka's longs do not fit into a number. */
 
 const LONG_MAX = 2n ** 63n - 1n;
 const TIMES = [['day', 86_400_000n], ['hour', 3_600_000n], ['minute', 60_000n], ['second', 1000n], ['ms', 1n]];
@@ -9,13 +9,13 @@ const TYPED_SIZES = {b: 1n, byte: 1n, kb: 10n ** 3n, mb: 10n ** 6n, gb: 10n ** 9
 
 const isTime = name => name.endsWith('.ms');
 const isSize = name => name.endsWith('.bytes');
-/** Kafka's -1 means no limit for these; all others take the largest long for it. */
+/** For these settings -1 means unlimited; all others use the largest long. */
 const isRetention = name => /^(local\.)?retention\.(ms|bytes)$/.test(name);
 
 export const hasUnit = name => isTime(name) || isSize(name);
 
-/** @returns {string|null} such as 7 days, 1 GiB or unlimited; null if the value is best read as it is */
-export function readable(name, value) {
+/** @returns {string|null} such as 7 days, 1 GiB or unlimited; null if the raw value is clearer */
+export function formatValue(name, value) {
   if (!/^-?\d+$/.test(value ?? '')) {
     return null;
   }
@@ -39,8 +39,11 @@ export function readable(name, value) {
   return `${isExact ? '' : 'about '}${amount} ${unit}${amount !== 1 && /^[a-z]{3,}$/.test(unit) ? 's' : ''}`;
 }
 
-/** @returns {string} the value as Kafka takes it @throws {Error} if a time or size cannot be read */
-export function parsed(name, typed) {
+/**
+ * @returns {string} the value in Kafka's format
+ * @throws {Error} if a time or size is invalid
+ */
+export function parseValue(name, typed) {
   const text = typed.trim();
   if (!hasUnit(name) || /^-?\d+$/.test(text)) {
     return text;
@@ -50,7 +53,7 @@ export function parsed(name, typed) {
   }
   const [, whole, fraction = '', unit = ''] = /^(\d+)(?:\.(\d+))?\s*([a-z]+)$/.exec(text.toLowerCase()) ?? [];
   const units = isTime(name) ? TYPED_TIMES : TYPED_SIZES;
-  const known = [unit, unit.length > 3 ? unit.replace(/s$/, '') : unit].find(one => Object.hasOwn(units, one));
+  const known = [unit, unit.length > 3 ? unit.replace(/s$/, '') : unit].find(candidate => Object.hasOwn(units, candidate));
   if (!known) {
     throw new Error(`“${text}” is not a ${isTime(name) ? 'time' : 'size'}. ${example(name)}`);
   }

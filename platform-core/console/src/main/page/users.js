@@ -1,18 +1,21 @@
 /** The table of users, and the dialogs that create, change and delete them. */
 
 import {html} from './lib/lit-html/lit-html.js';
-import {askFor} from './dialog.js';
-import {ask, get, path} from './platform.js';
+import {openDialog} from './dialog.js';
+import {request, get, path} from './platform.js';
 import {table} from './table.js';
 
-/** @param {object[]|null} acls null if they are not known @param {() => Promise<void>} changed */
-export function userTable(users, acls, changed) {
+/**
+ * @param {object[]|null} acls null if they cannot be listed
+ * @param {() => Promise<void>} onChange
+ */
+export function userTable(users, acls, onChange) {
   const byPrincipal = Map.groupBy(acls ?? [], acl => acl.principal);
   return table([
     {title: 'User', kind: 'name', value: user => user},
-    {title: 'ACLs', kind: 'number', hint: 'That name this user. A super user needs none', value: user => acls && (byPrincipal.get(`User:${user}`)?.length ?? 0)},
+    {title: 'ACLs', kind: 'number', hint: 'ACLs that name this user. A super user needs none', value: user => acls && (byPrincipal.get(`User:${user}`)?.length ?? 0)},
     {title: 'Actions', cell: user => html`<button class="small" aria-label="Change password of ${user}" @click=${() => changePassword(user)}>Change password</button>
-      <button class="small risky" aria-label="Delete user ${user}" @click=${() => deleteUser(user, changed)}>Delete</button>`},
+      <button class="small risky" aria-label="Delete user ${user}" @click=${() => deleteUser(user, onChange)}>Delete</button>`},
   ], users, {name: 'users', key: user => user});
 }
 
@@ -23,10 +26,10 @@ const passwordField = suggested => html`<label>Password <input name="password" r
   <p class="hint">Copy it now, or type your own. It cannot be shown again.</p>`;
 
 /** @param {boolean} hasAcls whether the cluster has an authorizer */
-export function createUser(hasAcls, changed) {
+export function createUser(hasAcls, onChange) {
   const suggested = randomPassword();
-  askFor({
-    title: 'Create user', act: 'Create',
+  openDialog({
+    title: 'Create user', submitLabel: 'Create',
     body: () => html`<label>Name <input name="name" required autocomplete="off" autocapitalize="none" spellcheck="false" autofocus></label>${passwordField(suggested)}
       <div ?hidden=${!hasAcls}><label>Topics to read <input name="read" placeholder="orders, stock*" autocomplete="off" spellcheck="false"></label>
         <label>Topics to write <input name="write" autocomplete="off" spellcheck="false"></label>
@@ -38,8 +41,8 @@ export function createUser(hasAcls, changed) {
         throw new Error(`User ${name} already exists.`);
       }
       const topics = field => form.get(field).split(/[\s,]+/).filter(Boolean);
-      await ask('PUT', path('users', name), {password: form.get('password'), read: topics('read'), write: topics('write')});
-      await changed();
+      await request('PUT', path('users', name), {password: form.get('password'), read: topics('read'), write: topics('write')});
+      await onChange();
       return `User ${name} created.`;
     },
   });
@@ -47,23 +50,23 @@ export function createUser(hasAcls, changed) {
 
 function changePassword(user) {
   const suggested = randomPassword();
-  askFor({
-    title: `Change the password of ${user}`, act: 'Save',
+  openDialog({
+    title: `Change the password of ${user}`, submitLabel: 'Save',
     body: () => html`${passwordField(suggested)}<p>The user’s console sessions end, and clients need the new password to connect.</p>`,
     action: async form => {
-      await ask('PUT', path('users', user), {password: form.get('password')});
+      await request('PUT', path('users', user), {password: form.get('password')});
       return `Password of ${user} changed.`;
     },
   });
 }
 
-function deleteUser(user, changed) {
-  askFor({
-    title: `Delete user ${user}?`, act: 'Delete', isRisky: true,
-    body: () => html`<p>The user can no longer log in, and its Allow ACLs are deleted. Its open connections stay until they end.</p>`,
+function deleteUser(user, onChange) {
+  openDialog({
+    title: `Delete user ${user}?`, submitLabel: 'Delete', isDestructive: true,
+    body: () => html`<p>The user can no longer log in, and its Allow ACLs are deleted. Its open connections stay open until the client closes them.</p>`,
     action: async () => {
-      await ask('DELETE', path('users', user));
-      await changed();
+      await request('DELETE', path('users', user));
+      await onChange();
       return `User ${user} deleted.`;
     },
   });

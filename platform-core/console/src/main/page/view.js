@@ -1,42 +1,42 @@
-/** What the places of the console have in common: they look at the platform again and again as long as they are open. */
+/** The base class and shared components of the console's pages. A view polls the node while it is open. */
 
 import {html, nothing} from './lib/lit-html/lit-html.js';
 import {redraw} from './draw.js';
-import {awaySince} from './platform.js';
+import {unreachableSince} from './platform.js';
 
 export class View {
   #isOpen = true;
   #timers = new Set();
-  #hasAnswer = false;
-  /** The last error of each watch, and of the last other action. One that succeeds does not hide that another fails. */
+  #hasLoaded = false;
+  /** The last error of each poll and of the last action, so that one success does not hide another's failure. */
   #errors = new Map();
 
-  /** @param {() => Promise<void>} look is called at once, and then so many milliseconds after it has ended */
-  watch(look, every = 2000) {
-    const again = async () => {
+  /** @param {() => Promise<void>} load called immediately, and then intervalMs after each call completes */
+  watch(load, intervalMs = 2000) {
+    const poll = async () => {
       if (!document.hidden) {
-        await this.attempt(look, look);
+        await this.attempt(load, load);
       }
       if (this.#isOpen) {
         const timer = setTimeout(() => {
           this.#timers.delete(timer);
-          again();
-        }, every);
+          poll();
+        }, intervalMs);
         this.#timers.add(timer);
       }
     };
-    again();
+    poll();
   }
 
-  /** @returns whether it went well; else the view says why it did not */
+  /** @returns whether the action succeeded; otherwise the view shows its error */
   async attempt(action, source = this) {
     try {
       await action();
-      this.#hasAnswer = true;
+      this.#hasLoaded = true;
       this.#errors.delete(source);
       return true;
-    } catch (refused) {
-      this.#errors.set(source, refused);
+    } catch (error) {
+      this.#errors.set(source, error);
       return false;
     } finally {
       if (this.#isOpen) {
@@ -45,7 +45,7 @@ export class View {
     }
   }
 
-  /** Why the view has nothing new; empty if it has. */
+  /** The latest error message; empty if there is none. */
   get problem() {
     return this.#error?.message ?? '';
   }
@@ -63,28 +63,28 @@ export class View {
     this.#timers.forEach(clearTimeout);
   }
 
-  /** What stands in the place of content, or above it. While the platform is away the page says so at its top. */
-  trouble() {
-    if (awaySince) {
+  /** Renders the error or loading message. Renders nothing while the node is unreachable, which the banner reports. */
+  statusMessage() {
+    if (unreachableSince) {
       return nothing;
     }
     if (this.#error?.status === 403) {
       return notice(html`You do not have permission for this. <small>${this.problem}</small>`);
     }
-    return this.problem ? html`<p class="trouble" role="alert">${this.problem}</p>` : this.#hasAnswer ? nothing : html`<p class="hint">One moment…</p>`;
+    return this.problem ? html`<p class="trouble" role="alert">${this.problem}</p>` : this.#hasLoaded ? nothing : html`<p class="hint">Loading…</p>`;
   }
 }
 
-/** @param parts pairs of name and address; the last one is where one is */
-export function trail(...parts) {
-  return html`<nav class="trail" aria-label="Breadcrumb">${parts.slice(0, -1).map(([name, at]) => html`<a href=${at}>${name}</a><span aria-hidden="true">/</span>`)}</nav>
+/** @param parts pairs of name and URL; the last is the current page */
+export function breadcrumbs(...parts) {
+  return html`<nav class="trail" aria-label="Breadcrumb">${parts.slice(0, -1).map(([name, url]) => html`<a href=${url}>${name}</a><span aria-hidden="true">/</span>`)}</nav>
     <h1 tabindex="-1">${parts.at(-1)[0]}</h1>`;
 }
 
-/** @param tabs names by the last part of their address */
-export function tabs(base, chosen, names) {
-  return html`<nav class="tabs" aria-label="Parts">${Object.entries(names).map(([id, name]) => html`<a href=${base + '/' + id}
-    aria-current=${id === chosen ? 'page' : nothing}>${name}</a>`)}</nav>`;
+/** @param names the tab titles, by the last segment of their URL */
+export function tabs(base, selected, names) {
+  return html`<nav class="tabs" aria-label="Tabs">${Object.entries(names).map(([id, name]) => html`<a href=${base + '/' + id}
+    aria-current=${id === selected ? 'page' : nothing}>${name}</a>`)}</nav>`;
 }
 
 export function state(name) {
@@ -92,10 +92,10 @@ export function state(name) {
   return name ? html`<span class="state ${kind}">${String(name).toLowerCase()}</span>` : nothing;
 }
 
-/** Says that something is unavailable, which is no failure. */
+/** Renders a notice that something is unavailable. It is not an error. */
 export const notice = text => html`<p class="notice" role="status">${text}</p>`;
 
-/** Says that there is nothing, and what would change it. */
+/** Renders an empty state, optionally with a next step. */
 export function empty(text, more = nothing) {
   return html`<div class="empty"><p>${text}</p>${more}</div>`;
 }
