@@ -64,7 +64,7 @@ class AclsTest {
     }
 
     /** Creates ACLs from lines like {@code ALLOW User:ann HOST READ TOPIC orders}. A name like {@code a*} is a prefix. */
-    private static void acls(String... lines) throws Exception {
+    private static void createAcls(String... lines) throws Exception {
         root.createAcls(Stream.of(lines).map(line -> line.split(" ")).map(words -> {
             boolean isPrefix = words[5].length() > 1 && words[5].endsWith("*");
             return new AclBinding(
@@ -75,24 +75,24 @@ class AclsTest {
         }).toList()).all().get();
     }
 
-    private static boolean may(String principal, String operation, String topic) {
+    private static boolean isAllowed(String principal, String operation, String topic) {
         return broker.access().allows(principal, HOST, new Wish(operation, "TOPIC", topic), "test");
     }
 
-    private static boolean anonymousMay(String operation) {
+    private static boolean isAnonymousAllowed(String operation) {
         return broker.access().allows(ANONYMOUS, HOST, Wish.ofCluster(operation), "test");
     }
 
     @Test
-    void withoutALoginOnlyAnAclThatNamesTheAnonymousUserCounts() throws Exception {
-        assertThat(anonymousMay("DESCRIBE")).as("as a super user, without any ACL").isFalse();
-        acls("ALLOW User:* * ALL CLUSTER kafka-cluster");
-        assertThat(anonymousMay("DESCRIBE")).isFalse();
-        acls("ALLOW User:ANONYMOUS * DESCRIBE CLUSTER kafka-cluster");
-        assertThat(anonymousMay("DESCRIBE")).isTrue();
-        assertThat(anonymousMay("ALTER")).isFalse();
-        acls("DENY User:* 192.0.2.0/24 ALL CLUSTER kafka-cluster");
-        assertThat(anonymousMay("DESCRIBE")).isFalse();
+    void withoutAuthenticationOnlyAnAclForTheAnonymousUserApplies() throws Exception {
+        assertThat(isAnonymousAllowed("DESCRIBE")).as("as a super user, without any ACL").isFalse();
+        createAcls("ALLOW User:* * ALL CLUSTER kafka-cluster");
+        assertThat(isAnonymousAllowed("DESCRIBE")).isFalse();
+        createAcls("ALLOW User:ANONYMOUS * DESCRIBE CLUSTER kafka-cluster");
+        assertThat(isAnonymousAllowed("DESCRIBE")).isTrue();
+        assertThat(isAnonymousAllowed("ALTER")).isFalse();
+        createAcls("DENY User:* 192.0.2.0/24 ALL CLUSTER kafka-cluster");
+        assertThat(isAnonymousAllowed("DESCRIBE")).isFalse();
     }
 
     @ParameterizedTest
@@ -103,7 +103,7 @@ class AclsTest {
         "2001:db8::/32, 2001:db8:0:0:0:0:0:1, true", "2001:db8::/32, 2001:db9:0:0:0:0:0:1, false",
         "::1, 0:0:0:0:0:0:0:1, true", "::1, 0:0:0:0:0:0:0:2, false", "localhost, 127.0.0.1, false"})
     void aHostIsAnAddressOrACidrBlock(String pattern, String client, boolean matches) throws Exception {
-        acls("ALLOW User:ann " + pattern + " READ TOPIC allowed", "ALLOW User:ann * READ TOPIC denied",
+        createAcls("ALLOW User:ann " + pattern + " READ TOPIC allowed", "ALLOW User:ann * READ TOPIC denied",
                 "DENY User:ann " + pattern + " READ TOPIC denied");
         assertThat(broker.access().allows("User:ann", client, new Wish("READ", "TOPIC", "allowed"), "test")).isEqualTo(matches);
         assertThat(broker.access().allows("User:ann", client, new Wish("READ", "TOPIC", "denied"), "test")).isEqualTo(!matches);
@@ -112,17 +112,17 @@ class AclsTest {
     @ParameterizedTest
     @ValueSource(strings = {"192.0.2.0/33", "300.0.0.0/8", "192.0.2.0/", "/8", "2001:db8::/129", "example.org/24"})
     void aMalformedCidrBlockIsRejected(String pattern) {
-        assertThatThrownBy(() -> acls("DENY User:ann " + pattern + " READ TOPIC orders")).cause()
+        assertThatThrownBy(() -> createAcls("DENY User:ann " + pattern + " READ TOPIC orders")).cause()
                 .isInstanceOf(InvalidRequestException.class).hasMessageStartingWith("Invalid CIDR notation '" + pattern + "'");
     }
 
     @Test
-    void aClientThatWorksForACallerHasTheCallersAddress() throws Exception {
+    void aClientActingForACallerHasTheCallersAddress() throws Exception {
         assertThat(broker.access().dependsOnHost("User:ann")).isFalse();
-        acls("ALLOW User:ann " + HOST + " DESCRIBE TOPIC remote", "ALLOW User:ann 127.0.0.1 DESCRIBE TOPIC local");
+        createAcls("ALLOW User:ann " + HOST + " DESCRIBE TOPIC remote", "ALLOW User:ann 127.0.0.1 DESCRIBE TOPIC local");
         assertThat(broker.access().dependsOnHost("User:ann")).isTrue();
         assertThat(broker.access().dependsOnHost("User:bob")).isFalse();
-        try (WireClient client = RightsOfRequestsTest.as(broker, new Identity("User:ann", HOST).login())) {
+        try (WireClient client = RequestPermissionsTest.connectAs(broker, new Identity("User:ann", HOST).login())) {
             MetadataResponseData response = (MetadataResponseData) client.call(ApiKeys.METADATA, 9, new MetadataRequestData()
                     .setAllowAutoTopicCreation(false)
                     .setTopics(Stream.of("remote", "local").map(name -> new MetadataRequestTopic().setName(name)).toList()));
@@ -137,32 +137,32 @@ class AclsTest {
         "connect-configs, WRITE, ALTER_CONFIGS", "connect-configs, DELETE, ALTER_CONFIGS",
         "connect-offsets, READ, DESCRIBE", "connect-offsets, WRITE, ALTER_CONFIGS",
         "connect-status, READ, DESCRIBE", "connect-status, ALTER_CONFIGS, ALTER_CONFIGS"})
-    void theStateOfConnectorsTakesTheSameRightAsOverRest(String topic, String operation, String onCluster) throws Exception {
-        acls("ALLOW User:all * ALL TOPIC *", "ALLOW User:prefix * ALL TOPIC connect*",
+    void connectStateTopicsNeedTheSamePermissionAsOverRest(String topic, String operation, String onCluster) throws Exception {
+        createAcls("ALLOW User:all * ALL TOPIC *", "ALLOW User:prefix * ALL TOPIC connect*",
                 "ALLOW User:named * ALL TOPIC " + topic, "ALLOW User:operator * ALL TOPIC *",
                 "ALLOW User:operator * " + onCluster + " CLUSTER kafka-cluster");
         assertThat(Stream.of("User:all", "User:prefix", "User:named", "User:operator", "User:root", "Connector:orders")
-                .filter(principal -> may(principal, operation, topic)))
+                .filter(principal -> isAllowed(principal, operation, topic)))
                 .containsExactly("User:named", "User:operator", "User:root", "Connector:orders");
-        assertThat(may("User:all", operation, "connect-other")).isTrue();
+        assertThat(isAllowed("User:all", operation, "connect-other")).isTrue();
     }
 
     @Test
-    void removingAUserGivesNobodyARight() throws Exception {
+    void removingAUserGrantsNoPermissions() throws Exception {
         broker.access().user("temp", "password");
-        acls("ALLOW User:temp * READ TOPIC salaries", "ALLOW User:* * READ TOPIC news", "DENY User:temp * READ TOPIC news",
+        createAcls("ALLOW User:temp * READ TOPIC salaries", "ALLOW User:* * READ TOPIC news", "DENY User:temp * READ TOPIC news",
                 "ALLOW User:temporary * READ TOPIC stock");
         assertThat(broker.access().removeUser("temp")).isTrue();
-        assertThat(may("User:temp", "READ", "salaries")).as("the next user of that name").isFalse();
-        assertThat(may("User:bob", "READ", "salaries")).as("the topic that lost its only ACL").isFalse();
-        assertThat(may("User:temp", "READ", "news")).as("the topic that was denied").isFalse();
+        assertThat(isAllowed("User:temp", "READ", "salaries")).as("the next user of that name").isFalse();
+        assertThat(isAllowed("User:bob", "READ", "salaries")).as("the topic that lost its only ACL").isFalse();
+        assertThat(isAllowed("User:temp", "READ", "news")).as("the topic that was denied").isFalse();
         assertThat(broker.access().removeUser("temporary")).as("a user who authenticates with a token").isFalse();
-        assertThat(may("User:temporary", "READ", "stock")).isTrue();
+        assertThat(isAllowed("User:temporary", "READ", "stock")).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"ann | a,b", "ann | a*b", "ann | a b", "* | orders", "ANONYMOUS | orders"})
-    void aGrantThatCannotBeMeantIsRejected(String user, String topic) {
+    void aGrantWithAnInvalidUserOrTopicIsRejected(String user, String topic) {
         assertThatThrownBy(() -> broker.access().allow(user, List.of(new Wish("READ", "TOPIC", topic))))
                 .isInstanceOf(IllegalArgumentException.class);
     }

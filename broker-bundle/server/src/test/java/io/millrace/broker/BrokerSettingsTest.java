@@ -120,7 +120,7 @@ class BrokerSettingsTest {
     }
 
     @Test
-    void theNodeHasItsIdAndListensOnlyWhereItIsTold() throws Exception {
+    void theNodeHasItsIdAndListensOnlyOnTheConfiguredAddresses() throws Exception {
         assertThat(admin.describeCluster().nodes().get()).map(Node::id).containsExactly(7);
         ConfigResource node = new ConfigResource(ConfigResource.Type.BROKER, "7");
         Config config = admin.describeConfigs(List.of(node)).all().get().get(node);
@@ -147,7 +147,7 @@ class BrokerSettingsTest {
         for (int i = 0; i < 5; i++) {
             produce("fetched", records(1_000));
         }
-        assertThat(fetched((FetchResponseData) wire.call(ApiKeys.FETCH, 12, fetch("fetched", 0)))).isBetween(2_000, 2_500);
+        assertThat(fetchedBytes((FetchResponseData) wire.call(ApiKeys.FETCH, 12, fetch("fetched", 0)))).isBetween(2_000, 2_500);
     }
 
     @Test
@@ -164,7 +164,7 @@ class BrokerSettingsTest {
         int fetch = wire.send(ApiKeys.FETCH, 12, fetch("pipelined", 300));
         int waiting = wire.send(ApiKeys.FETCH, 12, fetch("pipelined", 0));
         int produce = wire.send(ApiKeys.PRODUCE, 9, produceRequest("pipelined", records(10)));
-        assertThat(fetched((FetchResponseData) wire.receive(ApiKeys.FETCH, 12, fetch))).isZero();
+        assertThat(fetchedBytes((FetchResponseData) wire.receive(ApiKeys.FETCH, 12, fetch))).isZero();
         wire.receive(ApiKeys.FETCH, 12, waiting);
         assertThat(error((ProduceResponseData) wire.receive(ApiKeys.PRODUCE, 9, produce))).isEqualTo(Errors.NONE);
     }
@@ -210,7 +210,7 @@ class BrokerSettingsTest {
     }
 
     @Test
-    void anIdleProducerIsForgottenAtTheNextRetentionCheck() throws Exception {
+    void anIdleProducerExpiresAtTheNextRetentionCheck() throws Exception {
         TopicPartition partition = create("idle");
         assertThat(error(produce("idle", MemoryRecords.withIdempotentRecords(Compression.NONE, 99, (short) 0, 0,
                 new SimpleRecord(System.currentTimeMillis(), new byte[1]))))).isEqualTo(Errors.NONE);
@@ -326,7 +326,7 @@ class BrokerSettingsTest {
                 new FetchTopic().setTopic(topic).setPartitions(List.of(new FetchPartition().setPartitionMaxBytes(1 << 20)))));
     }
 
-    private static int fetched(FetchResponseData response) {
+    private static int fetchedBytes(FetchResponseData response) {
         return response.responses().getFirst().partitions().getFirst().records().sizeInBytes();
     }
 }

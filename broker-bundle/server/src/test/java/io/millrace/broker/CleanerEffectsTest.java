@@ -73,9 +73,9 @@ class CleanerEffectsTest {
     void theCleanerIsNoFasterThanItsRate() throws Exception {
         start(Map.of("log.cleaner.io.max.bytes.per.second", "40000"), Map.of());
         write(KEYS);
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         clean();
-        double seconds = (System.nanoTime() - began) / 1e9;
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
         assertThat(seconds).isGreaterThan(cleaner.status().bytesRead() / 40_000.0 / 2);
     }
 
@@ -89,12 +89,12 @@ class CleanerEffectsTest {
         assertThat(clean()).isEqualTo(cleanings);
     }
 
-    private void start(Map<String, String> ofNode, Map<String, String> ofTopic) {
-        Map<String, String> node = new HashMap<>(ofNode);
+    private void start(Map<String, String> nodeSettings, Map<String, String> topicSettings) {
+        Map<String, String> node = new HashMap<>(nodeSettings);
         node.put("log.cleaner.backoff.ms", "86400000");
         store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC());
         cleaner = LogCleaner.start(store.compactedLogs(), CleanerSettings.of(NodeSettings.of(node)), Clock.systemUTC());
-        Map<String, String> topic = new HashMap<>(ofTopic);
+        Map<String, String> topic = new HashMap<>(topicSettings);
         topic.putAll(Map.of("cleanup.policy", "compact", "segment.bytes", "4000"));
         log = store.create(List.of(new TopicPartition("table", 0)), new Uuid(1, 1), LogConfig.of(topic)).getFirst();
     }

@@ -33,7 +33,7 @@ class ClientListenerTest {
         "listeners=SASL_SSL://:9092,CONTROLLER://:9093 > SASL_SSL://0.0.0.0:9092 SASL_SSL",
         "listeners=SSL://0.0.0.0:9092 ssl.client.auth=required > SSL://0.0.0.0:9092 SSL",
         "listeners=SSL://0.0.0.0:9092 listener.name.ssl.ssl.client.auth=required > SSL://0.0.0.0:9092 SSL"})
-    void listenersAreKafkas(String settings, String expected) {
+    void listenersAreParsedAsInKafka(String settings, String expected) {
         assertThat(ClientListener.all(config(settings)).stream().map(listener -> listener + " " + listener.protocol().name)).containsExactly(expected.split(", "));
     }
 
@@ -44,8 +44,8 @@ class ClientListenerTest {
         "advertised.listeners=SASL_SSL://kafka:19092 listen.protocol=SASL_SSL > kafka:19092",
         "advertised.listeners=PLAINTEXT://kafka:19092 advertised.listen=own:9092 > own:9092",
         "advertised.listeners=PUBLIC://kafka:19092 > nothing"})
-    void whatIsAdvertisedCountsWithoutListenersToo(String settings, String told) {
-        assertThat(ClientListener.all(config(settings)).getFirst().told().map(HostPort::toString).orElse("nothing")).isEqualTo(told);
+    void advertisedListenersApplyEvenIfListenersIsNotSet(String settings, String expected) {
+        assertThat(ClientListener.all(config(settings)).getFirst().told().map(HostPort::toString).orElse("nothing")).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -53,7 +53,7 @@ class ClientListenerTest {
         "listen.protocol=SSL ssl.client.auth=required > required",
         "listen.protocol=SASL_SSL ssl.client.auth=required > none",
         "listen.protocol=SASL_SSL listener.name.sasl_ssl.ssl.client.auth=required > required"})
-    void aSaslListenerAsksForCertificatesOnlyByItsOwnKey(String settings, String expected) {
+    void aSaslListenerRequestsCertificatesOnlyWithAPerListenerSetting(String settings, String expected) {
         BrokerConfig config = config(settings);
         assertThat(ClientListener.all(config).getFirst().clientAuth(config)).isEqualTo(expected);
     }
@@ -76,7 +76,7 @@ class ClientListenerTest {
         "listeners=SSL://127.0.0.1:9092 listener.name.public.ssl.client.auth=required > there is no listener of that name; there are ssl",
         "listeners=SSL://127.0.0.1:9092 listener.name.ssl.ssl.cleint.auth=required > listener.name.ssl.ssl.cleint.auth has no effect",
         "listeners=SASL_SSL://127.0.0.1:9092 listener.name.sasl_ssl.plain.sasl.jaas.config=x > add them with 'millrace user add NAME'"})
-    void whatCannotBeIsRefusedWithTheMend(String settings, String message) {
+    void invalidListenersAreRejectedWithTheFix(String settings, String message) {
         assertThatThrownBy(() -> ClientListener.all(config(settings))).isInstanceOf(IllegalStateException.class).hasMessageContaining(message);
     }
 }

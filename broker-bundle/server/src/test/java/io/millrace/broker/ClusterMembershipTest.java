@@ -37,7 +37,7 @@ class ClusterMembershipTest {
     }
 
     @Test
-    void aJoinThatWasRefusedCanBeTriedAgain() {
+    void aRejectedJoinCanBeRetried() {
         try (BrokerServer first = start("first", Map.of("listen", ANY_PORT))) {
             String seed = first.advertised();
             assertThatThrownBy(() -> start("second", Map.of("listen", ANY_PORT, "cluster.join", seed, "advertised.listen", seed)).close())

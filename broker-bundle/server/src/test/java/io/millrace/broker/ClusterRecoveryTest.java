@@ -29,7 +29,7 @@ class ClusterRecoveryTest {
     private Path directory;
 
     @Test
-    void theSecondOfTwoNodesGoesOnWithoutTheFirstWhichIsKeptOutUntilItRejoins() throws Exception {
+    void theSecondOfTwoNodesRecoversAloneAndExcludesTheFirstUntilItRejoins() throws Exception {
         try (RestartableNodes nodes = new RestartableNodes(directory, false)) {
             nodes.start(1, 0);
             String cluster = nodes.start(2, 1).clusterId();
@@ -64,18 +64,18 @@ class ClusterRecoveryTest {
             CountDownLatch excluded = new CountDownLatch(1);
             nodes.start(node, 0).onExclusion(excluded::countDown);
             excluded.await();
-            assertThat(nodes.node(node).health().findings()).extracting(Finding::detail).anyMatch(why -> why.contains(advice));
-            assertThat(nodes.node(node).shared().nodes()).filteredOn(one -> one.id() == node && nodes.node(node).shared().isShared())
+            assertThat(nodes.node(node).health().findings()).extracting(Finding::detail).anyMatch(detail -> detail.contains(advice));
+            assertThat(nodes.node(node).shared().nodes()).filteredOn(each -> each.id() == node && nodes.node(node).shared().isShared())
                     .noneMatch(ClusterNode::live);
             nodes.stop(node);
-        } catch (IllegalStateException refused) {
-            assertThat(refused).hasMessageContaining(advice);
+        } catch (IllegalStateException e) {
+            assertThat(e).hasMessageContaining(advice);
         }
         assertThatThrownBy(() -> nodes.start(node, 0)).hasMessageContaining(advice);
     }
 
     @Test
-    void aWipedFirstNodeOfTwoDoesNotFoundASecondCluster() throws Exception {
+    void aWipedFirstNodeOfTwoDoesNotCreateASecondCluster() throws Exception {
         try (RestartableNodes nodes = new RestartableNodes(directory, false)) {
             nodes.start(1, 0);
             nodes.start(2, 1);
@@ -109,7 +109,7 @@ class ClusterRecoveryTest {
             nodes.startThree();
             nodes.create("orders", 1, 2, 3);
             nodes.stop(3, 2);
-            await(() -> nodes.node(1).health().findings().stream().anyMatch(one -> one.detail().contains("millrace cluster recover")));
+            await(() -> nodes.node(1).health().findings().stream().anyMatch(each -> each.detail().contains("millrace cluster recover")));
             assertThatThrownBy(() -> nodes.start(4, 1)).hasMessageContaining("millrace cluster recover");
             try (Admin admin = nodes.admin(1)) {
                 assertThatThrownBy(() -> admin.unregisterBroker(3).all().get()).hasMessageContaining("millrace cluster recover");
@@ -153,7 +153,7 @@ class ClusterRecoveryTest {
 
     @Test
     @Tag(Suite.FAULTS)
-    void ofTwoRecoveriesOnlyTheEarlierServes() throws Exception {
+    void onlyTheEarlierOfTwoRecoveriesServes() throws Exception {
         try (RestartableNodes nodes = new RestartableNodes(directory, false)) {
             nodes.startThree();
             nodes.stop(3, 2, 1);
@@ -175,7 +175,7 @@ class ClusterRecoveryTest {
             nodes.startThree();
             nodes.create("orders", 1, 2, 3);
             nodes.stop(3, 2, 1);
-            List.of(1, 2, 3).forEach(nodes::move);
+            List.of(1, 2, 3).forEach(nodes::changeAddresses);
             for (Future<BrokerServer> start : List.of(nodes.launch(1, 0), nodes.launch(2, 1), nodes.launch(3, 1))) {
                 start.get();
             }
@@ -197,7 +197,7 @@ class ClusterRecoveryTest {
                     await(() -> nodes.node(1).shared().replication().lacking() == 0);
                     nodes.stop(node);
                     int stopped = node;
-                    await(() -> nodes.node(1).shared().nodes().stream().noneMatch(one -> one.id() == stopped && one.live()));
+                    await(() -> nodes.node(1).shared().nodes().stream().noneMatch(each -> each.id() == stopped && each.live()));
                     admin.unregisterBroker(node).all().get();
                 }
             }
@@ -210,7 +210,7 @@ class ClusterRecoveryTest {
 
     @Test
     @Tag(Suite.FAULTS)
-    void aRestoredVoterAndOneThatIsBehindWaitForTheThird() throws Exception {
+    void aRestoredVoterAndALaggingVoterWaitForTheThird() throws Exception {
         try (RestartableNodes nodes = new RestartableNodes(directory, false)) {
             nodes.startThree();
             nodes.stop(2);

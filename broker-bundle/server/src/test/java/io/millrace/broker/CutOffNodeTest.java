@@ -22,17 +22,17 @@ import org.junit.jupiter.api.io.TempDir;
 class CutOffNodeTest {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static MetadataRecord registered(int id, int port) {
         return new MetadataRecord.NodeRegistered(id, id, new Uuid(2, id), List.of(new Address("PLAINTEXT", "127.0.0.1", port)), null, List.of(new Uuid(3, id)), Map.of());
     }
 
     @Test
-    void sendsClientsToAnotherOneForWhatHasToBeAgreedOn() throws Exception {
+    void directsMetadataChangesToAnotherNode() throws Exception {
         // The other node's metadata is independent here. The test only checks that it gets the request.
-        try (CoordinatedBroker other = new CoordinatedBroker(Files.createDirectory(folder.resolve("other")), 0, Map.of())) {
-            Path data = Files.createDirectory(folder.resolve("cut-off"));
+        try (CoordinatedBroker other = new CoordinatedBroker(Files.createDirectory(directory.resolve("other")), 0, Map.of())) {
+            Path data = Files.createDirectory(directory.resolve("cut-off"));
             List<MetadataRecord> records = new ArrayList<>();
             int port = other.listener.address().getPort();
             for (int id = 1; id <= 2; id++) {

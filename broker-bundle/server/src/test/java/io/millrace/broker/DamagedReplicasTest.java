@@ -62,11 +62,11 @@ class DamagedReplicasTest {
             }
             // Only a read finds the flipped bit, and the consumer must not notice it.
             elect(cluster, ElectionType.PREFERRED, "flipped");
-            cluster.assertHas("flipped", values);
+            cluster.assertValues("flipped", values);
             for (String topic : topics) {
                 await(() -> content(cluster, 2, topic).equals(content(cluster, 1, topic)));
                 await(() -> files(cluster.log(2, topic), ".repairing").isEmpty());
-                cluster.assertHas(topic, values);
+                cluster.assertValues(topic, values);
             }
         }
     }
@@ -99,7 +99,7 @@ class DamagedReplicasTest {
 
             cluster.start(1);
             cluster.awaitInSync("orders");
-            cluster.assertHas("orders", values);
+            cluster.assertValues("orders", values);
         }
     }
 
@@ -117,10 +117,10 @@ class DamagedReplicasTest {
             cluster.restoreRecords(1, snapshot);
 
             cluster.start(1, 3);
-            cluster.assertHas("orders", values);
+            cluster.assertValues("orders", values);
             assertThat(leader(cluster.partition("cached"))).isEqualTo(-1);
             cluster.start(2);
-            cluster.assertHas("cached", cached);
+            cluster.assertValues("cached", cached);
         }
     }
 
@@ -143,13 +143,13 @@ class DamagedReplicasTest {
             halve(cluster.segments(2, "orders").getLast());
             cluster.start(2, 3);
 
-            cluster.assertHas("intact", intact);
+            cluster.assertValues("intact", intact);
             assertThat(leader(cluster.partition("orders"))).isEqualTo(-1);
             assertThat(cluster.node(1).health().findings()).extracting(Finding::toString).singleElement().asString()
                     .contains("orders-0", "millrace cluster elect --unclean");
             await(() -> cluster.node(1).shared().nodes().stream().allMatch(node -> node.live()));
             elect(cluster, ElectionType.UNCLEAN, "orders");
-            cluster.assertHas("orders", values);
+            cluster.assertValues("orders", values);
         }
     }
 
@@ -163,7 +163,7 @@ class DamagedReplicasTest {
             cluster.write("orders", "given-up", 3, 10);
             cluster.stop(2);
             cluster.start(3);
-            cluster.assertHas("orders", values);
+            cluster.assertValues("orders", values);
             cluster.start(2);
             cluster.awaitInSync("orders");
 
@@ -186,7 +186,7 @@ class DamagedReplicasTest {
             cluster.write("table", "erased", null);
             cluster.stop(1);
             cluster.start(1);
-            cluster.assertHas("orders", values);
+            cluster.assertValues("orders", values);
 
             await(() -> !compact(cluster).contains("private"));
             for (int round = 0; round < 3; round++) {
@@ -206,7 +206,7 @@ class DamagedReplicasTest {
 
     @Test
     @Tag(Suite.FAULTS)
-    void theDiskOfAnUnregisteredNodeIsRefusedOnceItsIdIsTakenAndTheReplicaIsRestored() throws Exception {
+    void theDiskOfAnUnregisteredNodeIsRejectedOnceItsIdIsReusedAndTheReplicaIsRestored() throws Exception {
         try (RestartableCluster cluster = new RestartableCluster(directory, 3, Map.of())) {
             cluster.create("orders", List.of(1, 2, 3), Map.of());
             List<String> values = cluster.write("orders", "r", 3, 10);
@@ -221,7 +221,7 @@ class DamagedReplicasTest {
             RestartableCluster.delete(cluster.data(3));
             cluster.join(3);
             cluster.awaitInSync("orders");
-            cluster.assertHas("orders", values);
+            cluster.assertValues("orders", values);
             cluster.stop(3);
             cluster.restore(3, oldDisk);
             assertThatThrownBy(() -> cluster.start(3)).hasMessageContaining("empty data directory and --join");
@@ -250,9 +250,9 @@ class DamagedReplicasTest {
                     content.append(Files.readString(segment, StandardCharsets.ISO_8859_1));
                 }
                 return content.toString();
-            } catch (NoSuchFileException replaced) {
+            } catch (NoSuchFileException e) {
                 if (Files.notExists(cluster.log(node, topic))) {
-                    throw replaced;
+                    throw e;
                 }
             }
         }

@@ -2,7 +2,7 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.RightsOfRequestsTest.Row;
+import io.millrace.broker.RequestPermissionsTest.Row;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,10 +33,10 @@ class EveryVersionTest {
         try (BrokerServer broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listen", "127.0.0.1:0", "group.initial.rebalance.delay.ms", "0")))) {
             new TestClients(broker).createTopic("orders", 1, Map.of());
             ApiVersionsResponseData served = served(broker);
-            for (Row row : RightsOfRequestsTest.rows().filter(one -> served.apiKeys().find(one.api().id) != null).toList()) {
+            for (Row row : RequestPermissionsTest.rows().filter(candidate -> served.apiKeys().find(candidate.api().id) != null).toList()) {
                 ApiVersion versions = served.apiKeys().find(row.api().id);
                 for (short version = versions.minVersion(); version <= versions.maxVersion(); version++) {
-                    if (canBeSaid(row, version)) {
+                    if (canBeSerialized(row, version)) {
                         (isAnswered(broker, row, version) ? answered : unanswered).add(row.api() + " v" + version);
                     }
                 }
@@ -46,7 +46,7 @@ class EveryVersionTest {
         assertThat(answered).contains("DESCRIBE_QUORUM v0", "METADATA v1", "OFFSET_COMMIT v2");
     }
 
-    private static boolean canBeSaid(Row row, short version) {
+    private static boolean canBeSerialized(Row row, short version) {
         try {
             MessageUtil.toByteBufferAccessor(row.request(), version);
             return version >= row.api().oldestVersion();

@@ -25,11 +25,11 @@ class MissingDiskOfAClusterTest {
     private static final int PARTITIONS = 4;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void itFollowsWhatItsOtherDiskHasAndHasEverythingWhenTheDiskIsBack() throws Exception {
-        try (BrokerServer first = BrokerServer.start(BrokerConfig.with(folder.resolve("first"), Map.of("listen", "127.0.0.1:0")));
+    void theNodeReplicatesToItsRemainingDiskAndCatchesUpWhenTheOtherIsBack() throws Exception {
+        try (BrokerServer first = BrokerServer.start(BrokerConfig.with(directory.resolve("first"), Map.of("listen", "127.0.0.1:0")));
                 Admin admin = new TestClients(first).admin()) {
             List<String> missed;
             try (BrokerServer _ = second(first, "one", "two")) {
@@ -39,17 +39,17 @@ class MissingDiskOfAClusterTest {
                 write(first, "both");
                 write(first, "alone");
                 await(() -> lagging(first).isEmpty());
-                missed = List.of(folder.resolve("two").toFile().list((_, name) -> name.startsWith("both-")));
+                missed = List.of(directory.resolve("two").toFile().list((_, name) -> name.startsWith("both-")));
                 assertThat(missed).hasSizeBetween(1, PARTITIONS - 1);
-                assertThat(folder.resolve("two").toFile().list((_, name) -> name.startsWith("alone-"))).isNotEmpty();
+                assertThat(directory.resolve("two").toFile().list((_, name) -> name.startsWith("alone-"))).isNotEmpty();
             }
-            Files.move(folder.resolve("two"), folder.resolve("unmounted"));
+            Files.move(directory.resolve("two"), directory.resolve("unmounted"));
             try (BrokerServer _ = second(first, "one")) {
                 write(first, "both");
                 await(() -> lagging(first).size() == missed.size());
                 assertThat(lagging(first)).containsExactlyInAnyOrderElementsOf(missed);
             }
-            Files.move(folder.resolve("unmounted"), folder.resolve("two"));
+            Files.move(directory.resolve("unmounted"), directory.resolve("two"));
             try (BrokerServer _ = second(first, "one", "two")) {
                 await(() -> lagging(first).isEmpty());
                 for (int index = 0; index < PARTITIONS; index++) {
@@ -61,8 +61,8 @@ class MissingDiskOfAClusterTest {
     }
 
     private BrokerServer second(BrokerServer first, String... disks) {
-        String dirs = String.join(",", List.of(disks).stream().map(disk -> folder.resolve(disk).toString()).toList());
-        return BrokerServer.start(BrokerConfig.with(folder.resolve("second"), Map.of("listen", "127.0.0.1:0", "cluster.join", first.advertised(), "log.dirs", dirs)));
+        String dirs = String.join(",", List.of(disks).stream().map(disk -> directory.resolve(disk).toString()).toList());
+        return BrokerServer.start(BrokerConfig.with(directory.resolve("second"), Map.of("listen", "127.0.0.1:0", "cluster.join", first.advertised(), "log.dirs", dirs)));
     }
 
     private static List<String> lagging(BrokerServer node) {

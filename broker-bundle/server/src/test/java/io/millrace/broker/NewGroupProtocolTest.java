@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NewGroupProtocolTest {
 
     @Test
-    void aConsumerThatAsksForItGetsAFatalError(@TempDir Path data) throws Exception {
+    void aConsumerThatRequestsTheConsumerProtocolGetsAFatalError(@TempDir Path data) throws Exception {
         try (BrokerServer broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listen", "127.0.0.1:0")));
                 WireClient wire = new WireClient(broker.advertised());
                 KafkaConsumer<String, String> java = new KafkaConsumer<>(

@@ -55,33 +55,33 @@ class NodesOnlyTest {
     private static final String NODE = "Millrace node";
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
     private static BrokerServer broker;
     private static Recognition member;
     private static String peers;
-    private static final Map<String, Recognition> STRANGERS = new LinkedHashMap<>();
+    private static final Map<String, Recognition> NON_MEMBERS = new LinkedHashMap<>();
 
     /** A caller and its request: a kind of connection, or one of the peer calls. */
-    record Row(String who, Hello.Purpose purpose, Call call) {
+    record Row(String caller, Hello.Purpose purpose, Call call) {
     }
 
     @BeforeAll
     static void start() throws Exception {
-        TestAuthority authority = new TestAuthority(folder.resolve("ours"));
-        Map<String, String> node = authority.sign("node", NODE);
+        TestCertificateAuthority ca = new TestCertificateAuthority(directory.resolve("ours"));
+        Map<String, String> node = ca.sign("node", NODE);
         Map<String, String> settings = new HashMap<>(node);
         settings.putAll(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "super.users", "User:root"));
-        broker = BrokerServer.start(BrokerConfig.with(folder.resolve("data"), settings));
+        broker = BrokerServer.start(BrokerConfig.with(directory.resolve("data"), settings));
         member = with(node, node);
-        STRANGERS.put("a caller without TLS", Recognition.NONE);
-        STRANGERS.put("a caller without a certificate", new Nameless());
-        STRANGERS.put("a client with a certificate", with(authority.sign("shop", "shop"), node));
-        STRANGERS.put("a node with an expired certificate", with(authority.sign("old", NODE, "-startdate", "-10d", "-validity", "5"), node));
-        STRANGERS.put("a node of another CA", with(new TestAuthority(folder.resolve("theirs")).sign("node", NODE), node));
+        NON_MEMBERS.put("a caller without TLS", Recognition.NONE);
+        NON_MEMBERS.put("a caller without a certificate", new WithoutCertificate());
+        NON_MEMBERS.put("a client with a certificate", with(ca.sign("shop", "shop"), node));
+        NON_MEMBERS.put("a node with an expired certificate", with(ca.sign("old", NODE, "-startdate", "-10d", "-validity", "5"), node));
+        NON_MEMBERS.put("a node of another CA", with(new TestCertificateAuthority(directory.resolve("theirs")).sign("node", NODE), node));
         try (PeerStream client = PeerServer.call(PeerLinks.parse(broker.advertised()), hello(Hello.Purpose.CALLS), member)) {
             throw new AssertionError("a client listener accepted a peer connection: " + client);
-        } catch (ElsewhereException known) {
-            peers = known.address();
+        } catch (ElsewhereException redirect) {
+            peers = redirect.address();
         }
     }
 
@@ -100,19 +100,19 @@ class NodesOnlyTest {
         return new Hello(purpose, "", 2, -1);
     }
 
-    static Stream<Row> everythingThatNodesAskFor() {
-        return STRANGERS.keySet().stream().flatMap(who -> Stream.concat(Stream.of(Hello.Purpose.values()).map(purpose -> new Row(who, purpose, null)),
-                Stream.of(Call.values()).filter(call -> call != Call.QUORUM).map(call -> new Row(who, Hello.Purpose.CALLS, call))));
+    static Stream<Row> peerRequests() {
+        return NON_MEMBERS.keySet().stream().flatMap(caller -> Stream.concat(Stream.of(Hello.Purpose.values()).map(purpose -> new Row(caller, purpose, null)),
+                Stream.of(Call.values()).filter(call -> call != Call.QUORUM).map(call -> new Row(caller, Hello.Purpose.CALLS, call))));
     }
 
     @ParameterizedTest
     @MethodSource("everythingThatNodesAskFor")
-    void isRefusedToEverybodyElse(Row row) {
-        Recognition stranger = STRANGERS.get(row.who);
+    void peerRequestsFromNonMembersAreRejected(Row row) {
+        Recognition nonMember = NON_MEMBERS.get(row.caller);
         if (row.call == null) {
-            assertThatThrownBy(() -> PeerServer.call(PeerLinks.parse(peers), hello(row.purpose), stranger)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> PeerServer.call(PeerLinks.parse(peers), hello(row.purpose), nonMember)).isInstanceOf(IOException.class);
         } else {
-            try (PeerLinks links = new PeerLinks(() -> hello(row.purpose), stranger)) {
+            try (PeerLinks links = new PeerLinks(() -> hello(row.purpose), nonMember)) {
                 assertThatThrownBy(() -> links.ask(peers, row.call, new byte[64], 10_000).get()).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(IOException.class);
             }
         }
@@ -121,28 +121,28 @@ class NodesOnlyTest {
 
     /** Uses a separate data directory, because a join request turns a single node into a cluster member. */
     @Test
-    void isAnsweredToNodes() throws Exception {
-        Map<String, String> settings = new HashMap<>(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "ssl.certificate", folder.resolve("ours/node.crt").toString(), "ssl.key",
-                folder.resolve("ours/node.key").toString()));
-        try (BrokerServer first = BrokerServer.start(BrokerConfig.with(folder.resolve("first"), settings))) {
+    void peerRequestsFromMembersAreServed() throws Exception {
+        Map<String, String> settings = new HashMap<>(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "ssl.certificate", directory.resolve("ours/node.crt").toString(), "ssl.key",
+                directory.resolve("ours/node.key").toString()));
+        try (BrokerServer first = BrokerServer.start(BrokerConfig.with(directory.resolve("first"), settings))) {
             Joining joining = Joining.ask(first.advertised(), member);
             assertThat(joining.lineage().clusterId()).isEqualTo(first.clusterId());
             assertThat(first.shared().isShared()).isTrue();
             PeerStream stream = PeerServer.call(PeerLinks.parse(joining.seeds().getFirst()), hello(Hello.Purpose.KAFKA), member);
             stream.write(Visit.OWN.bytes());
             try (KafkaCall call = KafkaCall.over(stream)) {
-                WriteTxnMarkersResponse marked = (WriteTxnMarkersResponse) call.send(new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData())
+                WriteTxnMarkersResponse response = (WriteTxnMarkersResponse) call.send(new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData())
                         .build(ApiKeys.WRITE_TXN_MARKERS.latestVersion()), Duration.ofSeconds(10));
-                assertThat(marked.data().markers()).as("a request that needs a node's permissions").isEmpty();
+                assertThat(response.data().markers()).as("a request that needs a node's permissions").isEmpty();
             }
         }
     }
 
     @Test
-    void whoIsRefusedLearnsTheMend() {
-        assertThatThrownBy(() -> Joining.ask(broker.advertised(), STRANGERS.get("a node with an expired certificate"))).hasMessageContaining("this node's certificate has expired")
+    void aRejectedNodeGetsAnErrorWithTheFix() {
+        assertThatThrownBy(() -> Joining.ask(broker.advertised(), NON_MEMBERS.get("a node with an expired certificate"))).hasMessageContaining("this node's certificate has expired")
                 .hasMessageContaining("millrace secure --node");
-        Map<String, String> theirs = Map.of("ssl.certificate", folder.resolve("theirs/node.crt").toString(), "ssl.key", folder.resolve("theirs/node.key").toString());
+        Map<String, String> theirs = Map.of("ssl.certificate", directory.resolve("theirs/node.crt").toString(), "ssl.key", directory.resolve("theirs/node.key").toString());
         assertThatThrownBy(() -> Joining.ask(broker.advertised(), with(theirs, theirs))).hasMessageContaining("is of another authority than this node's")
                 .hasMessageContaining("millrace secure --node").hasCauseInstanceOf(RefusedException.class);
         assertThatThrownBy(() -> Joining.ask(broker.advertised(), Recognition.NONE)).hasMessageContaining("its clients log in over TLS")
@@ -150,7 +150,7 @@ class NodesOnlyTest {
     }
 
     /** Uses TLS, trusts every server, and sends no certificate. */
-    private static final class Nameless implements Recognition {
+    private static final class WithoutCertificate implements Recognition {
 
         @Override
         public TlsChannel calling(SocketChannel channel, InetSocketAddress other) throws IOException {
@@ -181,8 +181,8 @@ class NodesOnlyTest {
                 SSLEngine engine = context.createSSLEngine(other.getHostString(), other.getPort());
                 engine.setUseClientMode(true);
                 return engine;
-            } catch (GeneralSecurityException impossible) {
-                throw new IllegalStateException(impossible);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException(e);
             }
         }
 

@@ -46,19 +46,19 @@ class OAuthSettingsTest {
     private static Path directory;
 
     private static RsaJsonWebKey key;
-    private static Map<String, String> usual;
+    private static Map<String, String> defaults;
 
     @BeforeAll
     static void createKeys() throws Exception {
         key = key("first");
-        usual = new HashMap<>(new TestAuthority(directory).sign("node", "Millrace node"));
+        defaults = new HashMap<>(new TestCertificateAuthority(directory).sign("node", "Millrace node"));
         Path jwks = Files.writeString(directory.resolve("jwks.json"), new JsonWebKeySet(key).toJson());
-        usual.putAll(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "sasl.enabled.mechanisms", "OAUTHBEARER",
+        defaults.putAll(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "sasl.enabled.mechanisms", "OAUTHBEARER",
                 "sasl.oauthbearer.jwks.endpoint.url", jwks.toUri().toString(), AUDIENCE, "millrace", ISSUER, "provider"));
     }
 
     @AfterEach
-    void forget() {
+    void clearAllowedUrls() {
         System.clearProperty(ALLOWED_URLS);
     }
 
@@ -99,7 +99,7 @@ class OAuthSettingsTest {
     }
 
     @Test
-    void aKeyThatTheProviderWithdrewEndsWithTheNextRefresh() throws Exception {
+    void aKeyThatTheProviderWithdrewIsRejectedAfterTheNextRefresh() throws Exception {
         AtomicReference<RsaJsonWebKey> published = new AtomicReference<>(key);
         // Never stopped: the validator polls it until the JVM exits, and must not reach the next user of the port.
         HttpServer provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
@@ -122,17 +122,17 @@ class OAuthSettingsTest {
         }
     }
 
-    private static Tokens tokens(Map<String, String> changed) {
-        Map<String, String> settings = new HashMap<>(usual);
-        settings.putAll(changed);
+    private static Tokens tokens(Map<String, String> overrides) {
+        Map<String, String> settings = new HashMap<>(defaults);
+        settings.putAll(overrides);
         BrokerConfig config = BrokerConfig.with(directory, settings);
         return new Security(config, ClientListener.all(config), () -> null).tokens().orElseThrow();
     }
 
     private static RsaJsonWebKey key(String id) throws Exception {
-        RsaJsonWebKey made = RsaJwkGenerator.generateJwk(2048);
-        made.setKeyId(id);
-        return made;
+        RsaJsonWebKey created = RsaJwkGenerator.generateJwk(2048);
+        created.setKeyId(id);
+        return created;
     }
 
     private static String token(Consumer<JwtClaims> change) throws Exception {

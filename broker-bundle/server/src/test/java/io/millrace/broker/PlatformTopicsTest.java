@@ -26,7 +26,7 @@ class PlatformTopicsTest {
     private static final String POLICY = "cleanup.policy";
 
     @Test
-    void theyAreHiddenAndCanNeitherBeDeletedNorLoseCompaction(@TempDir Path data) throws Exception {
+    void connectStateTopicsAreHiddenAndCanNeitherBeDeletedNorLoseCompaction(@TempDir Path data) throws Exception {
         try (BrokerServer broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listen", "127.0.0.1:0")))) {
             TestClients clients = new TestClients(broker);
             clients.createTopic(CONFIGS, 1, Map.of(POLICY, "compact"));

@@ -69,13 +69,13 @@ class ReplicationSettingsTest {
     })
     void aRateInANodesFileThrottlesTheListedReplicasUnlessADynamicOneOverridesIt(int node, String rate, String replicas) throws Exception {
         startCluster(id -> id == node ? Map.of(rate, "1") : Map.of());
-        move("throttled", Map.of(replicas, "0:" + node));
+        reassign("throttled", Map.of(replicas, "0:" + node));
         assertThrottled("throttled", "unlisted-1");
 
         set(ConfigResource.Type.BROKER, "", rate, "1000000000");
         await(() -> replicated("throttled") == RECORDS);
         set(ConfigResource.Type.BROKER, Integer.toString(node), rate, "1");
-        move("again", Map.of(replicas, "*"));
+        reassign("again", Map.of(replicas, "*"));
         assertThrottled("again", "unlisted-2");
     }
 
@@ -96,7 +96,7 @@ class ReplicationSettingsTest {
     }
 
     @Test
-    void aReplicaThatIsBehindLeadsOnlyWhereUncleanElectionsAreEnabled() throws Exception {
+    void anOutOfSyncReplicaLeadsOnlyWhereUncleanElectionsAreEnabled() throws Exception {
         String key = "unclean.leader.election.enable";
         Map<String, String> file = Map.of(key, "true");
         startCluster(_ -> file);
@@ -139,7 +139,7 @@ class ReplicationSettingsTest {
     }
 
     /** Fills a topic on node 1 and starts reassigning it to node 2. */
-    private void move(String topic, Map<String, String> config) throws Exception {
+    private void reassign(String topic, Map<String, String> config) throws Exception {
         create(topic, List.of(1), config);
         try (KafkaProducer<String, String> producer = new TestClients(nodes.get(1)).producer()) {
             for (int i = 0; i < RECORDS; i++) {
@@ -152,7 +152,7 @@ class ReplicationSettingsTest {
     /** Checks that an unthrottled topic of the same size, whose reassignment starts later, finishes first. */
     private void assertThrottled(String topic, String unlisted) throws Exception {
         await(() -> replicated(topic) > 0);
-        move(unlisted, Map.of());
+        reassign(unlisted, Map.of());
         await(() -> replicated(unlisted) == RECORDS);
         assertThat(replicated(topic)).isLessThan(RECORDS);
     }

@@ -73,7 +73,7 @@ final class RestartableCluster implements AutoCloseable {
     /** Starts a node with an empty directory. */
     void join(int node) {
         Map<String, String> all = settings(node);
-        all.put("cluster.join", any().advertised());
+        all.put("cluster.join", anyNode().advertised());
         started(node, BrokerServer.start(BrokerConfig.with(data(node), all)));
     }
 
@@ -152,12 +152,12 @@ final class RestartableCluster implements AutoCloseable {
         }
     }
 
-    private BrokerServer any() {
+    private BrokerServer anyNode() {
         return running.values().iterator().next();
     }
 
     Admin admin() {
-        return new TestClients(any()).admin();
+        return new TestClients(anyNode()).admin();
     }
 
     /** Creates a topic with one partition, and waits until all its replicas are in the ISR. */
@@ -171,7 +171,7 @@ final class RestartableCluster implements AutoCloseable {
     /** Writes each record as a separate batch with {@code acks=all}, and returns the values. */
     List<String> write(String topic, String prefix, int count, int bytes) throws Exception {
         List<String> values = new ArrayList<>();
-        try (KafkaProducer<String, String> producer = new TestClients(any()).producer("linger.ms", "0")) {
+        try (KafkaProducer<String, String> producer = new TestClients(anyNode()).producer("linger.ms", "0")) {
             for (int number = 0; number < count; number++) {
                 values.add(prefix + number);
                 producer.send(new ProducerRecord<>(topic, 0, prefix + number, String.format("%-" + bytes + "s", values.getLast()))).get();
@@ -181,14 +181,14 @@ final class RestartableCluster implements AutoCloseable {
     }
 
     void write(String topic, String key, String value) throws Exception {
-        try (KafkaProducer<String, String> producer = new TestClients(any()).producer("linger.ms", "0")) {
+        try (KafkaProducer<String, String> producer = new TestClients(anyNode()).producer("linger.ms", "0")) {
             producer.send(new ProducerRecord<>(topic, 0, key, value)).get();
         }
     }
 
-    void assertHas(String topic, List<String> values) {
+    void assertValues(String topic, List<String> values) {
         List<ConsumerRecord<String, String>> records =
-                new TestClients(any()).read(new TopicPartition(topic, 0), 0, values.size());
+                new TestClients(anyNode()).read(new TopicPartition(topic, 0), 0, values.size());
         assertThat(records).extracting(record -> record.value().strip()).containsExactlyElementsOf(values);
     }
 
@@ -220,7 +220,7 @@ final class RestartableCluster implements AutoCloseable {
             await(() -> {
                 try {
                     return condition.test(partition(admin, topic));
-                } catch (ExecutionException notYet) {
+                } catch (ExecutionException e) {
                     return false;
                 }
             });

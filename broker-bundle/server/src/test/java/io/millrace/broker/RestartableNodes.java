@@ -39,7 +39,7 @@ final class RestartableNodes implements AutoCloseable {
     RestartableNodes(Path directory, boolean secured) throws Exception {
         this.directory = directory;
         if (secured) {
-            common.putAll(new TestAuthority(directory.resolve("tls")).sign("node", "Millrace node"));
+            common.putAll(new TestCertificateAuthority(directory.resolve("tls")).sign("node", "Millrace node"));
             common.put("listen.protocol", "SASL_SSL");
         }
     }
@@ -95,7 +95,7 @@ final class RestartableNodes implements AutoCloseable {
         }
     }
 
-    void move(int node) {
+    void changeAddresses(int node) {
         addresses.remove(node);
         peerAddresses.put(node, freeAddress());
     }
@@ -165,8 +165,8 @@ final class RestartableNodes implements AutoCloseable {
     }
 
     /** Waits until the condition is met or the test's timeout interrupts the thread. */
-    static void await(Callable<Boolean> reached) throws Exception {
-        while (!reached.call()) {
+    static void await(Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
             LockSupport.parkNanos(10_000_000);
             if (Thread.interrupted()) {
                 throw new InterruptedException();

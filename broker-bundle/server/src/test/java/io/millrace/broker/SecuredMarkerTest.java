@@ -22,7 +22,7 @@ class SecuredMarkerTest {
     }
 
     @Test
-    void aSecuredDataDirectoryStartsOpenOnlyOnRequest() {
+    void aSecuredDataDirectoryStartsUnsecuredOnlyOnRequest() {
         start("listen.protocol", "SASL_PLAINTEXT");
         assertThatThrownBy(() -> start("allow.anonymous", "true"))
                 .hasMessageContainingAll(data.toString(), "was secured", "--etc", "allow.security.downgrade=true");
@@ -32,7 +32,7 @@ class SecuredMarkerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"run/rest.secret", "first-users.properties"})
-    void soDoesOneOfAnEarlierReleaseOrOneThatWasSecuredSinceItsLastStart(String file) throws IOException {
+    void aDirectorySecuredByAnEarlierReleaseOrSinceItsLastStartDoesNotStartUnsecured(String file) throws IOException {
         Files.createDirectories(data.resolve("run"));
         Files.createFile(data.resolve(file));
         assertThatThrownBy(() -> start("listen.protocol", "PLAINTEXT")).hasMessageContaining("was secured");

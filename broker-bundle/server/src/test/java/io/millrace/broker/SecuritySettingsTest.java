@@ -57,7 +57,7 @@ class SecuritySettingsTest {
 
     private static Map<String, String> node;
     private static Map<String, String> shop;
-    private static Map<String, String> stranger;
+    private static Map<String, String> untrusted;
 
     @TempDir
     private Path directory;
@@ -66,10 +66,10 @@ class SecuritySettingsTest {
 
     @BeforeAll
     static void sign() throws Exception {
-        TestAuthority authority = new TestAuthority(keys.resolve("ours"));
-        node = authority.sign("node", "Millrace node");
-        shop = authority.sign("shop", "shop");
-        stranger = new TestAuthority(keys.resolve("theirs")).sign("stranger", "Millrace node");
+        TestCertificateAuthority ca = new TestCertificateAuthority(keys.resolve("ours"));
+        node = ca.sign("node", "Millrace node");
+        shop = ca.sign("shop", "shop");
+        untrusted = new TestCertificateAuthority(keys.resolve("theirs")).sign("stranger", "Millrace node");
     }
 
     @AfterEach
@@ -87,15 +87,15 @@ class SecuritySettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sasl.enabled.mechanisms", "listener.name.sasl_plaintext.sasl.enabled.mechanisms"})
-    void onlyEnabledMechanismsLogIn(String key) throws Exception {
-        BrokerServer broker = withLogins(key, "SCRAM-SHA-256");
+    void onlyEnabledMechanismsAuthenticate(String key) throws Exception {
+        BrokerServer broker = startWithSasl(key, "SCRAM-SHA-256");
         createTopic(broker, scram("SCRAM-SHA-256"));
         assertThatThrownBy(() -> createTopic(broker, scram("SCRAM-SHA-512"))).hasCauseInstanceOf(UnsupportedSaslMechanismException.class);
     }
 
     @Test
-    void clientsLogInAgainWhenTheirSessionEnds() throws Exception {
-        try (Admin admin = admin(withLogins("connections.max.reauth.ms", "500"), scram("SCRAM-SHA-256"))) {
+    void clientsReauthenticateWhenTheirSessionExpires() throws Exception {
+        try (Admin admin = admin(startWithSasl("connections.max.reauth.ms", "500"), scram("SCRAM-SHA-256"))) {
             while (admin.metrics().entrySet().stream().noneMatch(metric -> metric.getKey().name().equals("successful-reauthentication-total")
                     && (double) metric.getValue().metricValue() > 0)) {
                 admin.describeCluster().clusterId().get();
@@ -106,7 +106,7 @@ class SecuritySettingsTest {
 
     @Test
     void delegationTokensLastAsLongAsConfigured() throws Exception {
-        BrokerServer broker = withLogins("delegation.token.secret.key", "a secret",
+        BrokerServer broker = startWithSasl("delegation.token.secret.key", "a secret",
                 "delegation.token.expiry.time.ms", "100000", "delegation.token.max.lifetime.ms", "200000");
         try (Admin admin = admin(broker, scram("SCRAM-SHA-256"))) {
             TokenInformation token = admin.createDelegationToken().delegationToken().get().tokenInfo();
@@ -133,21 +133,21 @@ class SecuritySettingsTest {
     }
 
     @Test
-    void clientsNeedACertificateOfATrustedAuthorityAndAreNamedByIt() throws Exception {
+    void clientsNeedACertificateFromATrustedCaAndGetTheirPrincipalFromIt() throws Exception {
         KeyStore store = emptyStore();
         store.setCertificateEntry("ca", certificates(node).getLast());
-        String authority = node.get("ssl.certificate");
+        String ca = node.get("ssl.certificate");
 
         for (Map<String, String> trust : List.of(
-                Map.of("ssl.ca", authority),
+                Map.of("ssl.ca", ca),
                 Map.of("ssl.truststore.location", save(store), "ssl.truststore.password", "of-store"),
-                Map.of("ssl.truststore.type", "PEM", "ssl.truststore.certificates", Files.readString(Path.of(authority))))) {
+                Map.of("ssl.truststore.type", "PEM", "ssl.truststore.certificates", Files.readString(Path.of(ca))))) {
             Map<String, String> settings = new HashMap<>(node);
             settings.putAll(trust);
             BrokerServer broker = start(settings, "listeners", "SSL://127.0.0.1:0", "ssl.client.auth", "required",
                     "ssl.principal.mapping.rules", "RULE:^CN=(.*)$/$1/U", "super.users", "User:SHOP");
             createTopic(broker, certified(shop));
-            assertThatThrownBy(() -> createTopic(broker, certified(stranger))).as("%s", trust.keySet())
+            assertThatThrownBy(() -> createTopic(broker, certified(untrusted))).as("%s", trust.keySet())
                     .hasCauseInstanceOf(SslAuthenticationException.class);
         }
         assertThatThrownBy(() -> start(node, "listeners", "SSL://127.0.0.1:0", "ssl.truststore.location", save(store),
@@ -155,7 +155,7 @@ class SecuritySettingsTest {
     }
 
     @Test
-    void onlyTheConfiguredProtocolsAndCipherSuitesAreSpoken() throws Exception {
+    void onlyTheConfiguredProtocolsAndCipherSuitesAreNegotiated() throws Exception {
         String suite = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
         BrokerServer broker = start(node, "listeners", "SSL://127.0.0.1:0", "ssl.enabled.protocols", "TLSv1.2",
                 "ssl.cipher.suites", suite + ",TLS_AES_128_GCM_SHA256");
@@ -168,10 +168,10 @@ class SecuritySettingsTest {
     }
 
     @Test
-    void aNodeIsWhoHasACertificateOfTheClustersAuthorityAndName() throws Exception {
-        assertThat(List.of(node, shop, stranger)).map(peer -> isNode(peer)).containsExactly(true, false, false);
+    void aNodeNeedsACertificateWithTheClustersCaAndName() throws Exception {
+        assertThat(List.of(node, shop, untrusted)).map(peer -> isNode(peer)).containsExactly(true, false, false);
         assertThat(List.of(node, shop)).map(peer -> isNode(peer, "cluster.ssl.names", "sh*")).containsExactly(false, true);
-        assertThat(List.of(node, stranger)).map(peer -> isNode(peer, "cluster.ssl.ca", stranger.get("ssl.certificate")))
+        assertThat(List.of(node, untrusted)).map(peer -> isNode(peer, "cluster.ssl.ca", untrusted.get("ssl.certificate")))
                 .containsExactly(false, true);
     }
 
@@ -189,24 +189,24 @@ class SecuritySettingsTest {
         }
     }
 
-    private static Map<String, String> with(Map<String, String> settings, String... more) {
+    private static Map<String, String> with(Map<String, String> settings, String... extra) {
         Map<String, String> all = new HashMap<>(settings);
-        for (int i = 0; i < more.length; i += 2) {
-            all.put(more[i], more[i + 1]);
+        for (int i = 0; i < extra.length; i += 2) {
+            all.put(extra[i], extra[i + 1]);
         }
         return all;
     }
 
-    private BrokerConfig config(Map<String, String> settings, String... more) {
-        return BrokerConfig.with(directory.resolve("broker-" + brokers.size()), with(settings, more));
+    private BrokerConfig config(Map<String, String> settings, String... extra) {
+        return BrokerConfig.with(directory.resolve("broker-" + brokers.size()), with(settings, extra));
     }
 
-    private BrokerServer start(Map<String, String> settings, String... more) {
-        brokers.add(BrokerServer.start(config(settings, more)));
+    private BrokerServer start(Map<String, String> settings, String... extra) {
+        brokers.add(BrokerServer.start(config(settings, extra)));
         return brokers.getLast();
     }
 
-    private BrokerServer withLogins(String... settings) {
+    private BrokerServer startWithSasl(String... settings) {
         BrokerServer broker = start(Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "super.users", "User:ann"), settings);
         broker.access().user("ann", "password-of-ann");
         return broker;

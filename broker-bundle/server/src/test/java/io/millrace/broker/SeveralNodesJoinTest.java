@@ -39,13 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
 class SeveralNodesJoinTest {
 
     @TempDir
-    Path folder;
+    Path directory;
     private final List<BrokerServer> nodes = new ArrayList<>();
 
-    private BrokerServer start(Map<String, String> more) {
+    private BrokerServer start(Map<String, String> extraSettings) {
         Map<String, String> values = new HashMap<>(Map.of("listen", "127.0.0.1:0"));
-        values.putAll(more);
-        BrokerServer node = BrokerServer.start(BrokerConfig.with(folder.resolve("node-" + nodes.size()), values));
+        values.putAll(extraSettings);
+        BrokerServer node = BrokerServer.start(BrokerConfig.with(directory.resolve("node-" + nodes.size()), values));
         nodes.add(node);
         return node;
     }
@@ -67,7 +67,7 @@ class SeveralNodesJoinTest {
     }
 
     @Test
-    void aReaderInAProcessIsInItsGroupWhicheverNodeCoordinatesThat() throws Exception {
+    void anInProcessMemberJoinsItsGroupOnAnyCoordinator() throws Exception {
         BrokerServer first = start(Map.of());
         BrokerServer second = start(Map.of("cluster.join", first.advertised()));
         try (Admin admin = new TestClients(first).admin()) {
@@ -85,19 +85,19 @@ class SeveralNodesJoinTest {
     private static int members(Admin admin, String group) throws Exception {
         try {
             return admin.describeConsumerGroups(Set.of(group)).describedGroups().get(group).get().members().size();
-        } catch (ExecutionException unknown) {
-            assertThat(unknown).hasCauseInstanceOf(GroupIdNotFoundException.class);
+        } catch (ExecutionException e) {
+            assertThat(e).hasCauseInstanceOf(GroupIdNotFoundException.class);
             return 0;
         }
     }
 
     /** Retries, because the node that is asked may learn of a topic shortly after the node that created it. */
-    private static TopicDescription described(Admin admin, String topic) throws InterruptedException {
+    private static TopicDescription describe(Admin admin, String topic) throws InterruptedException {
         while (true) {
             try {
                 return admin.describeTopics(Set.of(topic)).allTopicNames().get().get(topic);
-            } catch (ExecutionException unknown) {
-                assertThat(unknown).hasCauseInstanceOf(UnknownTopicOrPartitionException.class);
+            } catch (ExecutionException e) {
+                assertThat(e).hasCauseInstanceOf(UnknownTopicOrPartitionException.class);
             }
         }
     }
@@ -137,7 +137,7 @@ class SeveralNodesJoinTest {
     }
 
     @Test
-    void threeNodesHaveWhatOneHad() throws Exception {
+    void existingRecordsAreReplicatedToNodesThatJoin() throws Exception {
         BrokerServer first = start(Map.of());
         TestClients clients = new TestClients(first);
         try (KafkaProducer<String, String> producer = clients.producer()) {
@@ -155,7 +155,7 @@ class SeveralNodesJoinTest {
                 }
                 assertThat(clients.read(new TopicPartition("orders", 0), 0, 200)).hasSize(200);
                 admin.createTopics(List.of(new NewTopic("payments", 6, (short) 3))).all().get();
-                TopicDescription payments = described(admin, "payments");
+                TopicDescription payments = describe(admin, "payments");
                 assertThat(payments.partitions()).extracting(partition -> partition.leader().id()).contains(2, 3);
                 assertThat(admin.describeCluster().nodes().get()).extracting(Node::id).containsExactlyInAnyOrder(1, 2, 3);
             }
@@ -163,17 +163,17 @@ class SeveralNodesJoinTest {
     }
 
     @Test
-    void whatWritesInTheProcessOfANodeIsRefusedWhatOthersLeadByNowAndTheNextOneReachesThem() throws Exception {
+    void anOldInProcessWriterFailsAfterALeaderMoveAndANewOneReachesTheLeader() throws Exception {
         BrokerServer first = start(Map.of());
         TestClients clients = new TestClients(first);
         TopicPartition orders = new TopicPartition("orders", 0);
         clients.createTopic("orders", 1, Map.of());
-        Duration patience = Duration.ofSeconds(20);
+        Duration timeout = Duration.ofSeconds(20);
         try (LogWriter writer = first.localLogs().writer("copier", "copier").orElseThrow(); Admin admin = clients.admin()) {
-            Producer producer = writer.open(patience).get();
-            writer.append(List.of(LocalWriterTest.batch(orders, producer, 0, "kept")), patience).get();
+            Producer producer = writer.open(timeout).get();
+            writer.append(List.of(LocalWriterTest.batch(orders, producer, 0, "kept")), timeout).get();
             Producer next = writer.end(producer, true).get();
-            writer.append(List.of(LocalWriterTest.batch(orders, next, 0, "lost")), patience).get();
+            writer.append(List.of(LocalWriterTest.batch(orders, next, 0, "lost")), timeout).get();
             BrokerServer second = start(Map.of("cluster.join", first.advertised()));
             start(Map.of("cluster.join", first.advertised()));
             await(() -> admin.describeCluster().nodes().get().size() == 3);
@@ -183,12 +183,12 @@ class SeveralNodesJoinTest {
                 return leader != null && leader.id() == second.nodeId();
             });
 
-            assertThat(writer.append(List.of(LocalWriterTest.batch(orders, next, 1, "lost")), patience).get()).singleElement()
+            assertThat(writer.append(List.of(LocalWriterTest.batch(orders, next, 1, "lost")), timeout).get()).singleElement()
                     .extracting(Appended::error).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
-            try (LogWriter wider = first.localLogs().writer("copier", "copier").orElseThrow()) {
-                Producer opened = wider.open(patience).get();
-                wider.append(List.of(LocalWriterTest.batch(orders, opened, 0, "new")), patience).get();
-                wider.end(opened, true).get();
+            try (LogWriter newWriter = first.localLogs().writer("copier", "copier").orElseThrow()) {
+                Producer opened = newWriter.open(timeout).get();
+                newWriter.append(List.of(LocalWriterTest.batch(orders, opened, 0, "new")), timeout).get();
+                newWriter.end(opened, true).get();
             }
             assertThat(clients.read(orders, 0, 2, "isolation.level", "read_committed")).extracting(ConsumerRecord::value).containsExactly("kept", "new");
         }

@@ -63,10 +63,10 @@ import org.junit.jupiter.api.io.TempDir;
 class SeveralNodesTest {
 
     private static final Uuid ORDERS = new Uuid(1, 1);
-    private static final int GONE = 4;
+    private static final int OFFLINE_NODE = 4;
 
     @TempDir
-    Path folder;
+    Path directory;
     private final List<BrokerServer> nodes = new ArrayList<>();
     private List<Integer> ports;
 
@@ -74,17 +74,17 @@ class SeveralNodesTest {
     void start() throws Exception {
         ports = freePorts();
         List<MetadataRecord> records = new ArrayList<>();
-        for (int id = 1; id <= GONE; id++) {
+        for (int id = 1; id <= OFFLINE_NODE; id++) {
             Address address = new Address("PLAINTEXT", "127.0.0.1", ports.get(id - 1));
             records.add(new MetadataRecord.NodeRegistered(id, id, new Uuid(2, id), List.of(address), "rack-" + id, List.of(new Uuid(3, id)), Map.of()));
-            records.add(new MetadataRecord.NodeFenced(id, id == GONE));
+            records.add(new MetadataRecord.NodeFenced(id, id == OFFLINE_NODE));
         }
         records.add(new MetadataRecord.TopicCreated(ORDERS, "orders", 3, 0, Map.of()));
         for (int partition = 0; partition < 3; partition++) {
-            records.add(new MetadataRecord.PartitionSet(ORDERS, partition, PartitionState.created(List.of(partition + 1, GONE), List.of(partition + 1))));
+            records.add(new MetadataRecord.PartitionSet(ORDERS, partition, PartitionState.created(List.of(partition + 1, OFFLINE_NODE), List.of(partition + 1))));
         }
-        for (int id = 1; id < GONE; id++) {
-            Path data = Files.createDirectories(folder.resolve("node-" + id));
+        for (int id = 1; id < OFFLINE_NODE; id++) {
+            Path data = Files.createDirectories(directory.resolve("node-" + id));
             Files.writeString(data.resolve("meta.properties"), "version=1\ncluster.id=AAAAAAAAAAAAAAAAAAAAAA\nnode.id=" + id + "\n");
             WrittenJournal.write(data.resolve("metadata.journal"), records);
             nodes.add(BrokerServer.start(BrokerConfig.with(data, Map.of("listen", "127.0.0.1:" + ports.get(id - 1), "node.id", Integer.toString(id)))));
@@ -94,7 +94,7 @@ class SeveralNodesTest {
     /** The ports are chosen in advance, because the metadata names them before the nodes listen. */
     private static List<Integer> freePorts() throws IOException {
         List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < GONE; i++) {
+        for (int i = 0; i < OFFLINE_NODE; i++) {
             ports.add(FreePort.find());
         }
         return ports;
@@ -124,18 +124,18 @@ class SeveralNodesTest {
     }
 
     @Test
-    void everyNodeTellsOfAll() throws Exception {
+    void everyNodeDescribesTheWholeCluster() throws Exception {
         for (BrokerServer node : nodes) {
             try (Admin admin = new TestClients(node).admin()) {
                 assertThat(admin.describeCluster().nodes().get()).extracting(Node::id, Node::port, Node::rack).containsExactlyInAnyOrder(
                         tuple(1, ports.get(0), "rack-1"), tuple(2, ports.get(1), "rack-2"),
                         tuple(3, ports.get(2), "rack-3"));
                 assertThat(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true)).nodes().get()).extracting(Node::id, Node::isFenced)
-                        .contains(tuple(GONE, true), tuple(1, false));
+                        .contains(tuple(OFFLINE_NODE, true), tuple(1, false));
                 TopicDescription orders = admin.describeTopics(Set.of("orders")).allTopicNames().get().get("orders");
                 for (TopicPartitionInfo partition : orders.partitions()) {
                     assertThat(partition.leader().id()).isEqualTo(partition.partition() + 1);
-                    assertThat(partition.replicas()).extracting(Node::id).containsExactly(partition.partition() + 1, GONE);
+                    assertThat(partition.replicas()).extracting(Node::id).containsExactly(partition.partition() + 1, OFFLINE_NODE);
                     assertThat(partition.isr()).extracting(Node::id).containsExactly(partition.partition() + 1);
                 }
             }
@@ -143,21 +143,21 @@ class SeveralNodesTest {
     }
 
     @Test
-    void whoAsksAnotherNodeIsToldOfTheLeader() throws Exception {
+    void aRequestToANonLeaderReturnsTheCurrentLeader() throws Exception {
         try (WireClient client = client(1)) {
             ProduceRequestData write = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1_000);
             write.topicData().add(new TopicProduceData().setName("orders").setPartitionData(List.of(new PartitionProduceData().setIndex(1)
                     .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[] {1}))))));
             ProduceResponseData written = (ProduceResponseData) client.call(ApiKeys.PRODUCE, 12, write);
-            PartitionProduceResponse refused = written.responses().iterator().next().partitionResponses().getFirst();
-            assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
-            assertThat(refused.currentLeader().leaderId()).isEqualTo(2);
-            assertThat(refused.currentLeader().leaderEpoch()).isZero();
+            PartitionProduceResponse rejected = written.responses().iterator().next().partitionResponses().getFirst();
+            assertThat(Errors.forCode(rejected.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+            assertThat(rejected.currentLeader().leaderId()).isEqualTo(2);
+            assertThat(rejected.currentLeader().leaderEpoch()).isZero();
             assertThat(written.nodeEndpoints()).extracting(endpoint -> endpoint.nodeId(), endpoint -> endpoint.port())
                     .containsExactly(tuple(2, ports.get(1)));
 
-            List<FetchPartition> elsewhere = List.of(new FetchPartition().setPartition(1), new FetchPartition().setPartition(2));
-            FetchRequestData read = new FetchRequestData().setTopics(List.of(new FetchTopic().setTopicId(ORDERS).setPartitions(elsewhere)));
+            List<FetchPartition> remotePartitions = List.of(new FetchPartition().setPartition(1), new FetchPartition().setPartition(2));
+            FetchRequestData read = new FetchRequestData().setTopics(List.of(new FetchTopic().setTopicId(ORDERS).setPartitions(remotePartitions)));
             FetchResponseData found = (FetchResponseData) client.call(ApiKeys.FETCH, 16, read);
             assertThat(found.responses().getFirst().partitions()).allSatisfy(partition -> {
                 assertThat(Errors.forCode(partition.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -168,7 +168,7 @@ class SeveralNodesTest {
     }
 
     @Test
-    void olderVersionsAreToldThatItIsNotHere() throws Exception {
+    void olderVersionsGetNotLeaderOrFollower() throws Exception {
         try (WireClient client = client(3)) {
             List<ListOffsetsPartition> ends = Stream.of(0, 2, 3).map(partition -> new ListOffsetsPartition().setPartitionIndex(partition).setTimestamp(-1)).toList();
             ListOffsetsRequestData request = new ListOffsetsRequestData().setReplicaId(-1)
@@ -180,28 +180,28 @@ class SeveralNodesTest {
     }
 
     @Test
-    void aNewTopicGetsItsReplicasOnNodesThatAreThere() throws Exception {
+    void aNewTopicGetsItsReplicasOnLiveNodes() throws Exception {
         try (WireClient client = client(1)) {
             assertThat(create(client, topic("usual", 6, -1)).replicationFactor()).isEqualTo((short) 3);
             assertThat(create(client, topic("two", 1, 2)).replicationFactor()).isEqualTo((short) 2);
             assertThat(create(client, topic("four", 1, 4)).replicationFactor()).isEqualTo((short) 4);
-            CreatableTopicResult refused = create(client, topic("five", 1, 5));
-            assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
-            assertThat(refused.errorMessage()).contains("5").contains("4");
+            CreatableTopicResult rejected = create(client, topic("five", 1, 5));
+            assertThat(Errors.forCode(rejected.errorCode())).isEqualTo(Errors.INVALID_REPLICATION_FACTOR);
+            assertThat(rejected.errorMessage()).contains("5").contains("4");
             CreatableTopic placed = topic("placed", -1, -1);
-            placed.assignments().add(new CreatableReplicaAssignment().setPartitionIndex(0).setBrokerIds(List.of(GONE, 2)));
+            placed.assignments().add(new CreatableReplicaAssignment().setPartitionIndex(0).setBrokerIds(List.of(OFFLINE_NODE, 2)));
             assertThat(create(client, placed).errorCode()).isZero();
 
-            List<MetadataResponsePartition> usual = partitions(client, "usual");
-            assertThat(usual).hasSize(6).allSatisfy(partition -> {
+            List<MetadataResponsePartition> byDefault = partitions(client, "usual");
+            assertThat(byDefault).hasSize(6).allSatisfy(partition -> {
                 assertThat(partition.replicaNodes()).containsExactlyInAnyOrder(1, 2, 3);
                 assertThat(partition.isrNodes()).isEqualTo(partition.replicaNodes());
                 assertThat(partition.leaderId()).isEqualTo(partition.replicaNodes().getFirst());
             });
-            MetadataResponsePartition byHand = partitions(client, "placed").getFirst();
-            assertThat(byHand.leaderId()).isEqualTo(2);
-            assertThat(byHand.isrNodes()).containsExactly(2);
-            assertThat(byHand.offlineReplicas()).containsExactly(GONE);
+            MetadataResponsePartition manual = partitions(client, "placed").getFirst();
+            assertThat(manual.leaderId()).isEqualTo(2);
+            assertThat(manual.isrNodes()).containsExactly(2);
+            assertThat(manual.offlineReplicas()).containsExactly(OFFLINE_NODE);
         }
     }
 

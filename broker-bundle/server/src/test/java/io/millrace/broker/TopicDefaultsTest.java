@@ -80,25 +80,25 @@ class TopicDefaultsTest {
     }
 
     @Test
-    void theNearestLevelReachesTheLogAlsoAfterARestart() {
+    void theMostSpecificLevelReachesTheLogAlsoAfterARestart() {
         start(values(0, Default::key));
         metadata.topicChanges().create(ORDERS.topic(), 1, Map.of());
-        assertThat(inForce()).containsAllEntriesOf(values(0, Default::property));
+        assertThat(effectiveConfig()).containsAllEntriesOf(values(0, Default::property));
 
         alter(ConfigResource.Type.BROKER, "", values(1, Default::key));
-        assertThat(inForce()).containsAllEntriesOf(values(1, Default::property));
+        assertThat(effectiveConfig()).containsAllEntriesOf(values(1, Default::property));
         alter(ConfigResource.Type.BROKER, "1", values(2, Default::key));
-        assertThat(inForce()).containsAllEntriesOf(values(2, Default::property));
+        assertThat(effectiveConfig()).containsAllEntriesOf(values(2, Default::property));
         alter(ConfigResource.Type.TOPIC, ORDERS.topic(), values(1, Default::property));
-        assertThat(inForce()).containsAllEntriesOf(values(1, Default::property));
+        assertThat(effectiveConfig()).containsAllEntriesOf(values(1, Default::property));
 
         alter(ConfigResource.Type.TOPIC, ORDERS.topic(), Map.of());
         stop();
         start(values(0, Default::key));
-        assertThat(inForce()).containsAllEntriesOf(values(2, Default::property));
+        assertThat(effectiveConfig()).containsAllEntriesOf(values(2, Default::property));
         alter(ConfigResource.Type.BROKER, "1", Map.of());
         alter(ConfigResource.Type.BROKER, "", Map.of());
-        assertThat(inForce()).containsAllEntriesOf(values(0, Default::property));
+        assertThat(effectiveConfig()).containsAllEntriesOf(values(0, Default::property));
     }
 
     @ParameterizedTest
@@ -109,7 +109,7 @@ class TopicDefaultsTest {
     void aSynonymInAnotherUnitReachesTheLog(String key, String property, String twoInMillis) {
         start(Map.of(key, "2"));
         metadata.topicChanges().create(ORDERS.topic(), 1, Map.of());
-        assertThat(inForce()).containsEntry(property, twoInMillis);
+        assertThat(effectiveConfig()).containsEntry(property, twoInMillis);
     }
 
     @Test
@@ -135,7 +135,7 @@ class TopicDefaultsTest {
         metadata.configChanges().alter(new ConfigResource(type, name), _ -> config, false);
     }
 
-    private Map<String, String> inForce() {
+    private Map<String, String> effectiveConfig() {
         return store.log(ORDERS).orElseThrow().config().values();
     }
 

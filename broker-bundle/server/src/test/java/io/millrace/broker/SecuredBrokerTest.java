@@ -40,9 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** On a secured broker, quotas, ACLs and the audit log apply to network clients and in-process clients alike. */
 @Timeout(60)
-class ClosedBrokerTest {
+class SecuredBrokerTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private static Path data;
@@ -78,7 +78,7 @@ class ClosedBrokerTest {
     }
 
     /** Produces a record and returns the client's throttle time in milliseconds. */
-    private static double throttled(Map<String, Object> client) throws Exception {
+    private static double throttleTimeMs(Map<String, Object> client) throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
             producer.send(new ProducerRecord<>("orders", new byte[60_000])).get();
             return producer.metrics().entrySet().stream().filter(metric -> metric.getKey().name().equals("produce-throttle-time-max"))
@@ -86,38 +86,38 @@ class ClosedBrokerTest {
         }
     }
 
-    private static void quota(String user, Double bytes) throws Exception {
+    private static void setQuota(String user, Double bytes) throws Exception {
         Map<String, String> entity = new HashMap<>();
         entity.put(ClientQuotaEntity.USER, user);
         root.alterClientQuotas(List.of(new ClientQuotaAlteration(new ClientQuotaEntity(entity), List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytes))))).all().get();
     }
 
     @Test
-    void usersHaveTheirQuotasAlsoOverHttp() throws Exception {
-        quota("ann", 10_000.0);
-        assertThat(throttled(overTheNetwork("ann"))).isPositive();
-        assertThat(throttled(inProcess("User:ann"))).isPositive();
-        assertThat(throttled(overTheNetwork("bob"))).isZero();
-        quota(null, 10_000.0);
-        assertThat(throttled(inProcess("User:bob"))).as("the default user quota applies").isPositive();
-        assertThat(throttled(inProcess("Job:bob"))).as("the default user quota does not apply to jobs").isZero();
-        quota(null, null);
+    void userQuotasAlsoApplyOverHttp() throws Exception {
+        setQuota("ann", 10_000.0);
+        assertThat(throttleTimeMs(overTheNetwork("ann"))).isPositive();
+        assertThat(throttleTimeMs(inProcess("User:ann"))).isPositive();
+        assertThat(throttleTimeMs(overTheNetwork("bob"))).isZero();
+        setQuota(null, 10_000.0);
+        assertThat(throttleTimeMs(inProcess("User:bob"))).as("the default user quota applies").isPositive();
+        assertThat(throttleTimeMs(inProcess("Job:bob"))).as("the default user quota does not apply to jobs").isZero();
+        setQuota(null, null);
     }
 
     @Test
-    void whatIsDeniedToAJobItDoesNotWriteInTheProcessEither() throws Exception {
+    void aDenyAclForAJobAlsoAppliesToInProcessWrites() throws Exception {
         root.createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.TOPIC, "salaries", PatternType.LITERAL),
                 new AccessControlEntry("Job:copier", "*", AclOperation.WRITE, AclPermissionType.DENY)))).all().get();
         try (LogWriter writer = broker.localLogs().writer("Job:copier", "copier", "copier").orElseThrow()) {
-            Producer producer = writer.open(PATIENCE).get();
+            Producer producer = writer.open(TIMEOUT).get();
             assertThat(writer.append(List.of(LocalWriterTest.batch(new TopicPartition("salaries", 0), producer, 0, "a"),
-                    LocalWriterTest.batch(new TopicPartition("orders", 0), producer, 0, "a")), PATIENCE).get())
+                    LocalWriterTest.batch(new TopicPartition("orders", 0), producer, 0, "a")), TIMEOUT).get())
                     .extracting(Appended::error).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED.code(), (short) 0);
         }
     }
 
     @Test
-    void whoDidWhatIsInATopic() throws Exception {
+    void theAuditLogIsWrittenToATopic() throws Exception {
         try (KafkaProducer<byte[], byte[]> bob = new KafkaProducer<>(inProcess("User:bob"), new ByteArraySerializer(), new ByteArraySerializer())) {
             assertThatThrownBy(() -> bob.send(new ProducerRecord<>("salaries", new byte[1])).get()).hasCauseInstanceOf(TopicAuthorizationException.class);
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests delegation tokens with Kafka's own client. */
-class DelegatedClientsTest {
+class DelegationTokenClientsTest {
 
     private static final KafkaPrincipal ANN = new KafkaPrincipal("User", "ann");
     private static final KafkaPrincipal BOB = new KafkaPrincipal("User", "bob");
@@ -45,12 +45,12 @@ class DelegatedClientsTest {
         return client(broker, token.tokenInfo().tokenId(), token.hmacAsBase64String(), true);
     }
 
-    private static List<DelegationToken> seen(Admin by) throws Exception {
-        return by.describeDelegationToken(new DescribeDelegationTokenOptions()).delegationTokens().get();
+    private static List<DelegationToken> visibleTokens(Admin admin) throws Exception {
+        return admin.describeDelegationToken(new DescribeDelegationTokenOptions()).delegationTokens().get();
     }
 
     @Test
-    void whoHasATokenWorksAsItsOwnerUntilItEnds() throws Exception {
+    void aTokenAuthenticatesAsItsOwnerUntilItExpires() throws Exception {
         DelegationToken token;
         try (BrokerServer broker = start()) {
             broker.access().user("ann", "of-ann");
@@ -60,7 +60,7 @@ class DelegatedClientsTest {
                 token = ann.createDelegationToken(new CreateDelegationTokenOptions().renewers(List.of(BOB)).maxLifetimeMs(3_600_000)).delegationToken().get();
                 assertThat(token.tokenInfo().owner()).isEqualTo(ANN);
                 assertThat(token.tokenInfo().maxTimestamp() - token.tokenInfo().issueTimestamp()).isEqualTo(3_600_000);
-                assertThat(seen(ann)).containsExactly(token);
+                assertThat(visibleTokens(ann)).containsExactly(token);
             }
         }
         try (BrokerServer broker = start()) {
@@ -73,7 +73,7 @@ class DelegatedClientsTest {
                 assertThatThrownBy(() -> guess.describeCluster().clusterId().get()).hasCauseInstanceOf(SaslAuthenticationException.class);
             }
             try (Admin eve = client(broker, "eve", "of-eve", false)) {
-                assertThat(seen(eve)).isEmpty();
+                assertThat(visibleTokens(eve)).isEmpty();
                 assertThatThrownBy(() -> eve.renewDelegationToken(token.hmac()).expiryTimestamp().get()).hasCauseInstanceOf(DelegationTokenOwnerMismatchException.class);
                 assertThatThrownBy(() -> eve.createDelegationToken(new CreateDelegationTokenOptions().owner(ANN)).delegationToken().get())
                         .hasCauseInstanceOf(DelegationTokenAuthorizationException.class);
@@ -84,18 +84,18 @@ class DelegatedClientsTest {
                 bob.expireDelegationToken(token.hmac(), new ExpireDelegationTokenOptions().expiryTimePeriodMs(-1)).expiryTimestamp().get();
                 assertThatThrownBy(() -> bob.renewDelegationToken(token.hmac()).expiryTimestamp().get()).hasCauseInstanceOf(DelegationTokenNotFoundException.class);
             }
-            isRefused(broker, token);
+            assertRejected(broker, token);
         }
     }
 
-    private static void isRefused(BrokerServer broker, DelegationToken token) {
-        try (Admin late = client(broker, token)) {
-            assertThatThrownBy(() -> late.describeCluster().clusterId().get()).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(SaslAuthenticationException.class);
+    private static void assertRejected(BrokerServer broker, DelegationToken token) {
+        try (Admin admin = client(broker, token)) {
+            assertThatThrownBy(() -> admin.describeCluster().clusterId().get()).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(SaslAuthenticationException.class);
         }
     }
 
     @Test
-    void tokensEndWithTheirUser() throws Exception {
+    void removingAUserRevokesItsTokens() throws Exception {
         try (BrokerServer broker = start()) {
             broker.access().user("ann", "of-ann");
             DelegationToken token;
@@ -103,7 +103,7 @@ class DelegatedClientsTest {
                 token = ann.createDelegationToken().delegationToken().get();
             }
             broker.access().removeUser("ann");
-            isRefused(broker, token);
+            assertRejected(broker, token);
         }
     }
 }

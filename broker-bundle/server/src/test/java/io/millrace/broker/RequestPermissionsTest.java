@@ -88,10 +88,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that every request is denied to a user without permissions, and allowed with the minimum permissions and to an
  * administrator.
  */
-class RightsOfRequestsTest {
+class RequestPermissionsTest {
 
     /** Kafka's authorization errors: for a topic, a group, the cluster, a transactional id and a delegation token. */
-    private static final Pattern REFUSED = Pattern.compile("errorCode=(29|30|31|53|65)\\b");
+    private static final Pattern AUTHORIZATION_ERROR = Pattern.compile("errorCode=(29|30|31|53|65)\\b");
     private static final String TOPIC = "orders";
     private static final String GROUP = "billing";
     private static final String ID = "payments-1";
@@ -101,11 +101,11 @@ class RightsOfRequestsTest {
      * @param visible text that only an authorized user's response contains, for requests that filter their response;
      *     null for requests that return an error
      */
-    record Row(ApiKeys api, ApiMessage request, List<String> least, String seen) {
+    record Row(ApiKeys api, ApiMessage request, List<String> required, String visible) {
 
         @Override
         public String toString() {
-            return api + " " + least;
+            return api + " " + required;
         }
     }
 
@@ -119,14 +119,14 @@ class RightsOfRequestsTest {
     }
 
     /** Starts a broker with the topic, the group, the transactional id and the token that the rows refer to. */
-    static BrokerServer start(Path directory, Map<String, String> more) throws IOException {
-        Map<String, String> settings = new HashMap<>(more);
+    static BrokerServer start(Path directory, Map<String, String> extraSettings) throws IOException {
+        Map<String, String> settings = new HashMap<>(extraSettings);
         settings.putAll(Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0", "super.users", "User:root", "delegation.token.secret.key", "secret"));
         BrokerServer started = BrokerServer.start(BrokerConfig.with(directory, settings));
-        try (WireClient root = as(started, "User:root")) {
-            root.call(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_TOPICS.latestVersion(), creation(TOPIC));
-            root.call(ApiKeys.INIT_PRODUCER_ID, 4, initialised(ID));
-            root.call(ApiKeys.OFFSET_COMMIT, 8, commit());
+        try (WireClient root = connectAs(started, "User:root")) {
+            root.call(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_TOPICS.latestVersion(), createTopics(TOPIC));
+            root.call(ApiKeys.INIT_PRODUCER_ID, 4, initProducerId(ID));
+            root.call(ApiKeys.OFFSET_COMMIT, 8, offsetCommit());
             root.call(ApiKeys.CREATE_DELEGATION_TOKEN, 3, new CreateDelegationTokenRequestData());
         }
         return started;
@@ -138,24 +138,24 @@ class RightsOfRequestsTest {
     }
 
     /** Authenticates as in-process clients do, which declare their own principal. */
-    static WireClient as(BrokerServer broker, String principal) throws IOException {
+    static WireClient connectAs(BrokerServer broker, String principal) throws IOException {
         Map<String, String> settings = broker.clientSettings(principal);
         Matcher secret = Pattern.compile("password=\"([^\"]+)\"").matcher(settings.get("sasl.jaas.config"));
         assertThat(secret.find()).isTrue();
         WireClient client = new WireClient(settings.get("bootstrap.servers"));
         client.call(ApiKeys.SASL_HANDSHAKE, 1, new SaslHandshakeRequestData().setMechanism("PLAIN"));
-        ApiMessage answer = client.call(ApiKeys.SASL_AUTHENTICATE, 2, new SaslAuthenticateRequestData()
+        ApiMessage response = client.call(ApiKeys.SASL_AUTHENTICATE, 2, new SaslAuthenticateRequestData()
                 .setAuthBytes(("\0" + principal + "\0" + secret.group(1)).getBytes(StandardCharsets.UTF_8)));
-        assertThat(answer.toString()).contains("errorCode=0");
+        assertThat(response.toString()).contains("errorCode=0");
         return client;
     }
 
-    private static Row row(ApiKeys api, ApiMessage request, String... least) {
-        return new Row(api, request, List.of(least), null);
+    private static Row row(ApiKeys api, ApiMessage request, String... required) {
+        return new Row(api, request, List.of(required), null);
     }
 
-    private static Row seeing(String seen, ApiKeys api, ApiMessage request, String... least) {
-        return new Row(api, request, List.of(least), seen);
+    private static Row filteredRow(String visible, ApiKeys api, ApiMessage request, String... required) {
+        return new Row(api, request, List.of(required), visible);
     }
 
     static Stream<Row> rows() {
@@ -164,20 +164,20 @@ class RightsOfRequestsTest {
                 row(ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("PLAIN")),
                 row(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData()),
                 row(ApiKeys.CONSUMER_GROUP_HEARTBEAT, new ConsumerGroupHeartbeatRequestData().setGroupId(GROUP)),
-                row(ApiKeys.PRODUCE, produced(), "WRITE TOPIC " + TOPIC),
-                row(ApiKeys.FETCH, fetched(), "READ TOPIC " + TOPIC),
+                row(ApiKeys.PRODUCE, produce(), "WRITE TOPIC " + TOPIC),
+                row(ApiKeys.FETCH, fetch(), "READ TOPIC " + TOPIC),
                 row(ApiKeys.LIST_OFFSETS, new ListOffsetsRequestData().setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic().setName(TOPIC)
                         .setPartitions(List.of(new ListOffsetsRequestData.ListOffsetsPartition().setTimestamp(-1))))), "DESCRIBE TOPIC " + TOPIC),
-                row(ApiKeys.OFFSET_FOR_LEADER_EPOCH, ofEpoch(), "DESCRIBE TOPIC " + TOPIC),
+                row(ApiKeys.OFFSET_FOR_LEADER_EPOCH, offsetForLeaderEpoch(), "DESCRIBE TOPIC " + TOPIC),
                 row(ApiKeys.METADATA, new MetadataRequestData().setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(TOPIC))), "DESCRIBE TOPIC " + TOPIC),
-                seeing("name='" + TOPIC + "'", ApiKeys.METADATA, new MetadataRequestData().setTopics(null), "DESCRIBE TOPIC " + TOPIC),
+                filteredRow("name='" + TOPIC + "'", ApiKeys.METADATA, new MetadataRequestData().setTopics(null), "DESCRIBE TOPIC " + TOPIC),
                 row(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, new DescribeTopicPartitionsRequestData().setTopics(List.of(new DescribeTopicPartitionsRequestData.TopicRequest()
                         .setName(TOPIC))), "DESCRIBE TOPIC " + TOPIC),
-                row(ApiKeys.CREATE_TOPICS, creation("made-" + TOPIC), "CREATE TOPIC made-" + TOPIC),
-                row(ApiKeys.CREATE_TOPICS, creation("made-too"), "CREATE CLUSTER kafka-cluster"),
+                row(ApiKeys.CREATE_TOPICS, createTopics("made-" + TOPIC), "CREATE TOPIC made-" + TOPIC),
+                row(ApiKeys.CREATE_TOPICS, createTopics("made-too"), "CREATE CLUSTER kafka-cluster"),
                 row(ApiKeys.DELETE_TOPICS, new DeleteTopicsRequestData().setTimeoutMs(1000).setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName("absent"))),
                         "DELETE TOPIC absent"),
-                row(ApiKeys.CREATE_PARTITIONS, partitions(), "ALTER TOPIC " + TOPIC),
+                row(ApiKeys.CREATE_PARTITIONS, createPartitions(), "ALTER TOPIC " + TOPIC),
                 row(ApiKeys.DELETE_RECORDS, new DeleteRecordsRequestData().setTimeoutMs(1000).setTopics(List.of(new DeleteRecordsRequestData.DeleteRecordsTopic().setName(TOPIC)
                         .setPartitions(List.of(new DeleteRecordsRequestData.DeleteRecordsPartition())))), "DELETE TOPIC " + TOPIC),
                 row(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersRequestData().setTopics(new DescribeProducersRequestData.TopicRequestCollection(List.of(
@@ -190,38 +190,38 @@ class RightsOfRequestsTest {
                 row(ApiKeys.HEARTBEAT, new HeartbeatRequestData().setGroupId(GROUP).setMemberId("m"), "READ GROUP " + GROUP),
                 row(ApiKeys.LEAVE_GROUP, new LeaveGroupRequestData().setGroupId(GROUP).setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId("m"))),
                         "READ GROUP " + GROUP),
-                row(ApiKeys.OFFSET_COMMIT, commit(), "READ GROUP " + GROUP, "READ TOPIC " + TOPIC),
+                row(ApiKeys.OFFSET_COMMIT, offsetCommit(), "READ GROUP " + GROUP, "READ TOPIC " + TOPIC),
                 row(ApiKeys.OFFSET_FETCH, new OffsetFetchRequestData().setGroups(List.of(new OffsetFetchRequestData.OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(null))),
                         "DESCRIBE GROUP " + GROUP),
-                row(ApiKeys.OFFSET_DELETE, deletion(), "DELETE GROUP " + GROUP, "READ TOPIC " + TOPIC),
+                row(ApiKeys.OFFSET_DELETE, offsetDelete(), "DELETE GROUP " + GROUP, "READ TOPIC " + TOPIC),
                 row(ApiKeys.DESCRIBE_GROUPS, new DescribeGroupsRequestData().setGroups(List.of(GROUP)), "DESCRIBE GROUP " + GROUP),
-                seeing("groupId='" + GROUP + "'", ApiKeys.LIST_GROUPS, new ListGroupsRequestData(), "DESCRIBE GROUP " + GROUP),
+                filteredRow("groupId='" + GROUP + "'", ApiKeys.LIST_GROUPS, new ListGroupsRequestData(), "DESCRIBE GROUP " + GROUP),
                 row(ApiKeys.DELETE_GROUPS, new DeleteGroupsRequestData().setGroupsNames(List.of("absent")), "DELETE GROUP absent"),
-                row(ApiKeys.INIT_PRODUCER_ID, initialised(ID), "WRITE TRANSACTIONAL_ID " + ID),
-                row(ApiKeys.INIT_PRODUCER_ID, initialised(null), "IDEMPOTENT_WRITE CLUSTER kafka-cluster"),
-                row(ApiKeys.INIT_PRODUCER_ID, initialised(null), "WRITE TOPIC other"),
-                row(ApiKeys.ADD_PARTITIONS_TO_TXN, joining(), "CLUSTER_ACTION CLUSTER kafka-cluster"),
+                row(ApiKeys.INIT_PRODUCER_ID, initProducerId(ID), "WRITE TRANSACTIONAL_ID " + ID),
+                row(ApiKeys.INIT_PRODUCER_ID, initProducerId(null), "IDEMPOTENT_WRITE CLUSTER kafka-cluster"),
+                row(ApiKeys.INIT_PRODUCER_ID, initProducerId(null), "WRITE TOPIC other"),
+                row(ApiKeys.ADD_PARTITIONS_TO_TXN, addPartitionsToTxn(), "CLUSTER_ACTION CLUSTER kafka-cluster"),
                 row(ApiKeys.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnRequestData().setTransactionalId(ID).setGroupId(GROUP), "WRITE TRANSACTIONAL_ID " + ID, "READ GROUP " + GROUP),
-                row(ApiKeys.TXN_OFFSET_COMMIT, transactional(), "WRITE TRANSACTIONAL_ID " + ID, "READ GROUP " + GROUP, "READ TOPIC " + TOPIC),
+                row(ApiKeys.TXN_OFFSET_COMMIT, txnOffsetCommit(), "WRITE TRANSACTIONAL_ID " + ID, "READ GROUP " + GROUP, "READ TOPIC " + TOPIC),
                 row(ApiKeys.END_TXN, new EndTxnRequestData().setTransactionalId(ID), "WRITE TRANSACTIONAL_ID " + ID),
-                row(ApiKeys.WRITE_TXN_MARKERS, marked(), "ALTER CLUSTER kafka-cluster"),
-                row(ApiKeys.WRITE_TXN_MARKERS, marked(), "CLUSTER_ACTION CLUSTER kafka-cluster"),
+                row(ApiKeys.WRITE_TXN_MARKERS, writeTxnMarkers(), "ALTER CLUSTER kafka-cluster"),
+                row(ApiKeys.WRITE_TXN_MARKERS, writeTxnMarkers(), "CLUSTER_ACTION CLUSTER kafka-cluster"),
                 row(ApiKeys.DESCRIBE_TRANSACTIONS, new DescribeTransactionsRequestData().setTransactionalIds(List.of(ID)), "DESCRIBE TRANSACTIONAL_ID " + ID),
-                seeing("transactionalId='" + ID + "'", ApiKeys.LIST_TRANSACTIONS, new ListTransactionsRequestData(), "DESCRIBE TRANSACTIONAL_ID " + ID),
-                row(ApiKeys.DESCRIBE_CONFIGS, configs(2, TOPIC), "DESCRIBE_CONFIGS TOPIC " + TOPIC),
-                row(ApiKeys.DESCRIBE_CONFIGS, configs(4, "1"), "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
+                filteredRow("transactionalId='" + ID + "'", ApiKeys.LIST_TRANSACTIONS, new ListTransactionsRequestData(), "DESCRIBE TRANSACTIONAL_ID " + ID),
+                row(ApiKeys.DESCRIBE_CONFIGS, describeConfigs(2, TOPIC), "DESCRIBE_CONFIGS TOPIC " + TOPIC),
+                row(ApiKeys.DESCRIBE_CONFIGS, describeConfigs(4, "1"), "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
                 row(ApiKeys.ALTER_CONFIGS, new AlterConfigsRequestData().setValidateOnly(true).setResources(new AlterConfigsRequestData.AlterConfigsResourceCollection(List.of(
                         new AlterConfigsRequestData.AlterConfigsResource().setResourceType((byte) 2).setResourceName(TOPIC)).iterator())), "ALTER_CONFIGS TOPIC " + TOPIC),
-                row(ApiKeys.INCREMENTAL_ALTER_CONFIGS, changed(2, TOPIC), "ALTER_CONFIGS TOPIC " + TOPIC),
-                row(ApiKeys.INCREMENTAL_ALTER_CONFIGS, changed(4, "1"), "ALTER_CONFIGS CLUSTER kafka-cluster"),
+                row(ApiKeys.INCREMENTAL_ALTER_CONFIGS, incrementalAlterConfigs(2, TOPIC), "ALTER_CONFIGS TOPIC " + TOPIC),
+                row(ApiKeys.INCREMENTAL_ALTER_CONFIGS, incrementalAlterConfigs(4, "1"), "ALTER_CONFIGS CLUSTER kafka-cluster"),
                 row(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesRequestData(), "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
                 row(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeClientQuotasRequestData(), "DESCRIBE_CONFIGS CLUSTER kafka-cluster"),
                 row(ApiKeys.ALTER_CLIENT_QUOTAS, new AlterClientQuotasRequestData().setValidateOnly(true).setEntries(List.of(new AlterClientQuotasRequestData.EntryData()
                         .setEntity(List.of(new AlterClientQuotasRequestData.EntityData().setEntityType("user").setEntityName("ann"))))), "ALTER_CONFIGS CLUSTER kafka-cluster"),
-                seeing("clusterAuthorizedOperations=256", ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true),
+                filteredRow("clusterAuthorizedOperations=256", ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true),
                         "DESCRIBE CLUSTER kafka-cluster"),
                 row(ApiKeys.DESCRIBE_LOG_DIRS, new DescribeLogDirsRequestData().setTopics(null), "DESCRIBE CLUSTER kafka-cluster"),
-                row(ApiKeys.ALTER_REPLICA_LOG_DIRS, moved(), "ALTER CLUSTER kafka-cluster"),
+                row(ApiKeys.ALTER_REPLICA_LOG_DIRS, alterReplicaLogDirs(), "ALTER CLUSTER kafka-cluster"),
                 row(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, new AlterPartitionReassignmentsRequestData(), "ALTER CLUSTER kafka-cluster"),
                 row(ApiKeys.LIST_PARTITION_REASSIGNMENTS, new ListPartitionReassignmentsRequestData().setTopics(null), "DESCRIBE CLUSTER kafka-cluster"),
                 row(ApiKeys.ELECT_LEADERS, new ElectLeadersRequestData().setTopicPartitions(null), "ALTER CLUSTER kafka-cluster"),
@@ -236,8 +236,8 @@ class RightsOfRequestsTest {
                         "CREATE_TOKENS USER User:ann"),
                 row(ApiKeys.RENEW_DELEGATION_TOKEN, new RenewDelegationTokenRequestData()),
                 row(ApiKeys.EXPIRE_DELEGATION_TOKEN, new ExpireDelegationTokenRequestData()),
-                seeing("principalName='root'", ApiKeys.DESCRIBE_DELEGATION_TOKEN, new DescribeDelegationTokenRequestData().setOwners(null), "DESCRIBE_TOKENS USER User:root"),
-                seeing("principalName='root'", ApiKeys.DESCRIBE_DELEGATION_TOKEN, new DescribeDelegationTokenRequestData().setOwners(null), "DESCRIBE DELEGATION_TOKEN *"),
+                filteredRow("principalName='root'", ApiKeys.DESCRIBE_DELEGATION_TOKEN, new DescribeDelegationTokenRequestData().setOwners(null), "DESCRIBE_TOKENS USER User:root"),
+                filteredRow("principalName='root'", ApiKeys.DESCRIBE_DELEGATION_TOKEN, new DescribeDelegationTokenRequestData().setOwners(null), "DESCRIBE DELEGATION_TOKEN *"),
                 row(ApiKeys.DESCRIBE_ACLS, new DescribeAclsRequestData().setResourceTypeFilter((byte) 1).setPatternTypeFilter((byte) 1).setOperation((byte) 1)
                         .setPermissionType((byte) 1), "DESCRIBE CLUSTER kafka-cluster"),
                 row(ApiKeys.CREATE_ACLS, new CreateAclsRequestData().setCreations(List.of(new CreateAclsRequestData.AclCreation().setResourceType((byte) 2).setResourceName("x")
@@ -249,28 +249,28 @@ class RightsOfRequestsTest {
 
     @ParameterizedTest
     @MethodSource("rows")
-    void isForThoseWhoHaveTheRight(Row row) throws IOException {
-        if (!row.least().isEmpty()) {
+    void aRequestNeedsItsPermissions(Row row) throws IOException {
+        if (!row.required().isEmpty()) {
             assertThat(isAllowed(row, "User:nobody")).as("without permissions").isFalse();
             // With all permissions but one.
-            for (String missing : row.least()) {
-                if (row.least().size() > 1) {
-                    List<String> others = new ArrayList<>(row.least());
+            for (String missing : row.required()) {
+                if (row.required().size() > 1) {
+                    List<String> others = new ArrayList<>(row.required());
                     others.remove(missing);
-                    assertThat(isAllowed(row, having(row, others))).as("without %s", missing).isFalse();
+                    assertThat(isAllowed(row, userWith(row, others))).as("without %s", missing).isFalse();
                 }
             }
         }
-        assertThat(isAllowed(row, having(row, row.least()))).as("with the minimum permissions").isTrue();
-        if (row.seen() == null || !row.seen().contains("Operations")) {
+        assertThat(isAllowed(row, userWith(row, row.required()))).as("with the minimum permissions").isTrue();
+        if (row.visible() == null || !row.visible().contains("Operations")) {
             assertThat(isAllowed(row, "User:root")).as("as administrator").isTrue();
         }
     }
 
     /** Returns a new user with exactly these permissions. */
-    private static String having(Row row, List<String> rights) {
-        String user = row.api() + "-" + Math.abs(rights.hashCode());
-        broker.access().allow(user, rights.stream().map(right -> right.split(" ")).map(right -> new Wish(right[0], right[1], right[2])).toList());
+    private static String userWith(Row row, List<String> permissions) {
+        String user = row.api() + "-" + Math.abs(permissions.hashCode());
+        broker.access().allow(user, permissions.stream().map(permission -> permission.split(" ")).map(permission -> new Wish(permission[0], permission[1], permission[2])).toList());
         return "User:" + user;
     }
 
@@ -279,9 +279,9 @@ class RightsOfRequestsTest {
     }
 
     static boolean isAllowed(BrokerServer broker, Row row, String principal) throws IOException {
-        try (WireClient client = as(broker, principal)) {
-            String answer = client.call(row.api(), version(row.api()), row.request()).toString();
-            return !REFUSED.matcher(answer).find() && (row.seen() == null || answer.contains(row.seen()));
+        try (WireClient client = connectAs(broker, principal)) {
+            String response = client.call(row.api(), version(row.api()), row.request()).toString();
+            return !AUTHORIZATION_ERROR.matcher(response).find() && (row.visible() == null || response.contains(row.visible()));
         }
     }
 
@@ -300,81 +300,81 @@ class RightsOfRequestsTest {
     void thereIsARowForEveryRequestThatIsServed() throws IOException {
         Map<ApiKeys, Long> counted = new EnumMap<>(ApiKeys.class);
         rows().forEach(row -> counted.merge(row.api(), 1L, Long::sum));
-        try (WireClient root = as(broker, "User:root")) {
+        try (WireClient root = connectAs(broker, "User:root")) {
             ApiVersionsResponseData served = (ApiVersionsResponseData) root.call(ApiKeys.API_VERSIONS, 3,
                     new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1"));
             assertThat(served.apiKeys().stream().map(api -> ApiKeys.forId(api.apiKey()))).isNotEmpty().allMatch(counted::containsKey);
         }
     }
 
-    private static CreateTopicsRequestData creation(String name) {
+    private static CreateTopicsRequestData createTopics(String name) {
         return new CreateTopicsRequestData().setTimeoutMs(1000).setTopics(new CreateTopicsRequestData.CreatableTopicCollection(List.of(
                 new CreateTopicsRequestData.CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1)).iterator()));
     }
 
-    private static InitProducerIdRequestData initialised(String id) {
+    private static InitProducerIdRequestData initProducerId(String id) {
         return new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(1000);
     }
 
-    private static OffsetCommitRequestData commit() {
+    private static OffsetCommitRequestData offsetCommit() {
         return new OffsetCommitRequestData().setGroupId(GROUP).setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(TOPIC)
                 .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(0)))));
     }
 
-    private static TxnOffsetCommitRequestData transactional() {
+    private static TxnOffsetCommitRequestData txnOffsetCommit() {
         return new TxnOffsetCommitRequestData().setTransactionalId(ID).setGroupId(GROUP).setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
                 .setName(TOPIC).setPartitions(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()))));
     }
 
-    private static WriteTxnMarkersRequestData marked() {
+    private static WriteTxnMarkersRequestData writeTxnMarkers() {
         return new WriteTxnMarkersRequestData().setMarkers(List.of(new WriteTxnMarkersRequestData.WritableTxnMarker().setProducerId(99).setTopics(List.of(
                 new WriteTxnMarkersRequestData.WritableTxnMarkerTopic().setName("absent").setPartitionIndexes(List.of(0))))));
     }
 
-    private static OffsetDeleteRequestData deletion() {
+    private static OffsetDeleteRequestData offsetDelete() {
         return new OffsetDeleteRequestData().setGroupId(GROUP).setTopics(new OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection(List.of(
                 new OffsetDeleteRequestData.OffsetDeleteRequestTopic().setName(TOPIC).setPartitions(List.of(new OffsetDeleteRequestData.OffsetDeleteRequestPartition().setPartitionIndex(7))))
                 .iterator()));
     }
 
-    private static ProduceRequestData produced() {
+    private static ProduceRequestData produce() {
         return new ProduceRequestData().setAcks((short) -1).setTimeoutMs(1000).setTopicData(new ProduceRequestData.TopicProduceDataCollection(List.of(
                 new ProduceRequestData.TopicProduceData().setName(TOPIC).setPartitionData(List.of(new ProduceRequestData.PartitionProduceData()
                         .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("x".getBytes(StandardCharsets.UTF_8))))))).iterator()));
     }
 
-    private static FetchRequestData fetched() {
+    private static FetchRequestData fetch() {
         return new FetchRequestData().setMaxWaitMs(0).setSessionEpoch(-1).setTopics(List.of(new FetchRequestData.FetchTopic().setTopic(TOPIC)
                 .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1000)))));
     }
 
-    private static OffsetForLeaderEpochRequestData ofEpoch() {
+    private static OffsetForLeaderEpochRequestData offsetForLeaderEpoch() {
         return new OffsetForLeaderEpochRequestData().setReplicaId(-1).setTopics(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection(List.of(
                 new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic().setTopic(TOPIC)
                         .setPartitions(List.of(new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition()))).iterator()));
     }
 
-    private static CreatePartitionsRequestData partitions() {
+    private static CreatePartitionsRequestData createPartitions() {
         return new CreatePartitionsRequestData().setTimeoutMs(1000).setValidateOnly(true).setTopics(new CreatePartitionsRequestData.CreatePartitionsTopicCollection(List.of(
                 new CreatePartitionsRequestData.CreatePartitionsTopic().setName(TOPIC).setCount(2).setAssignments(null)).iterator()));
     }
 
-    private static AddPartitionsToTxnRequestData joining() {
+    private static AddPartitionsToTxnRequestData addPartitionsToTxn() {
         return new AddPartitionsToTxnRequestData().setTransactions(new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransactionCollection(List.of(
                 new AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction().setTransactionalId(ID).setVerifyOnly(true)).iterator()));
     }
 
-    private static DescribeConfigsRequestData configs(int type, String name) {
+    private static DescribeConfigsRequestData describeConfigs(int type, String name) {
         return new DescribeConfigsRequestData().setResources(List.of(new DescribeConfigsRequestData.DescribeConfigsResource().setResourceType((byte) type)
                 .setResourceName(name).setConfigurationKeys(null)));
     }
 
-    private static IncrementalAlterConfigsRequestData changed(int type, String name) {
+    private static IncrementalAlterConfigsRequestData incrementalAlterConfigs(int type, String name) {
         return new IncrementalAlterConfigsRequestData().setValidateOnly(true).setResources(new IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection(List.of(
                 new IncrementalAlterConfigsRequestData.AlterConfigsResource().setResourceType((byte) type).setResourceName(name)).iterator()));
     }
 
-    private static AlterReplicaLogDirsRequestData moved() {
+    private static AlterReplicaLogDirsRequestData alterReplicaLogDirs() {
         return new AlterReplicaLogDirsRequestData().setDirs(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirCollection(List.of(
                 new AlterReplicaLogDirsRequestData.AlterReplicaLogDir().setPath("/absent").setTopics(
                         new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopicCollection(List.of(new AlterReplicaLogDirsRequestData.AlterReplicaLogDirTopic()

@@ -37,13 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the procedure of docs/security.md that secures an unsecured cluster without downtime. */
 @Timeout(240)
 @Tag(Suite.FAULTS)
-class ClosingOpenClusterTest {
+class RollingSecurityUpgradeTest {
 
     private static final int NODES = 3;
     private static final int PARTITIONS = 3;
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private final BrokerServer[] nodes = new BrokerServer[NODES];
     private final Set<String> sent = new HashSet<>();
 
@@ -60,20 +60,20 @@ class ClosingOpenClusterTest {
         if (nodes[node] != null) {
             nodes[node].close();
         }
-        nodes[node] = BrokerServer.start(BrokerConfig.with(folder.resolve("node-" + node), settings));
+        nodes[node] = BrokerServer.start(BrokerConfig.with(directory.resolve("node-" + node), settings));
         try (Admin admin = Admin.create(client(node, "Platform:test"))) {
-            while (!isWhole(admin)) {
+            while (!isFullyReplicated(admin)) {
                 LockSupport.parkNanos(20_000_000);
             }
         }
     }
 
     /** Returns whether all started nodes are registered and every partition has a full ISR. */
-    private boolean isWhole(Admin admin) throws Exception {
-        long there = IntStream.range(0, NODES).filter(node -> nodes[node] != null).count();
+    private boolean isFullyReplicated(Admin admin) throws Exception {
+        long started = IntStream.range(0, NODES).filter(node -> nodes[node] != null).count();
         Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-        return admin.describeCluster().nodes().get().size() == there && admin.describeTopics(topics).allTopicNames().get().values().stream()
-                .map(TopicDescription::partitions).flatMap(List::stream).allMatch(partition -> partition.isr().size() == Math.min(there, partition.replicas().size()));
+        return admin.describeCluster().nodes().get().size() == started && admin.describeTopics(topics).allTopicNames().get().values().stream()
+                .map(TopicDescription::partitions).flatMap(List::stream).allMatch(partition -> partition.isr().size() == Math.min(started, partition.replicas().size()));
     }
 
     /** Returns the settings of an in-process client of the node, such as a connector. */
@@ -82,13 +82,13 @@ class ClosingOpenClusterTest {
     }
 
     /** Writes one transaction to all partitions, whose leaders and coordinators are on different nodes. */
-    private void send(String who, Map<String, Object> client) {
-        client.put("transactional.id", who);
+    private void send(String transactionalId, Map<String, Object> client) {
+        client.put("transactional.id", transactionalId);
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
             producer.initTransactions();
             producer.beginTransaction();
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                String value = who + " " + sent.size();
+                String value = transactionalId + " " + sent.size();
                 producer.send(new ProducerRecord<>("orders", partition, null, value));
                 sent.add(value);
             }
@@ -96,48 +96,48 @@ class ClosingOpenClusterTest {
         }
     }
 
-    private void sendFromWithin() {
+    private void sendInProcess() {
         for (int node = 0; node < NODES; node++) {
             send("connector-" + node, client(node, "Connector:" + node));
         }
     }
 
     @Test
-    void everybodyIsServedWhileItsNodesAreClosedOneAfterTheOther() throws Exception {
-        Map<String, String> certificate = new TestAuthority(folder.resolve("tls")).sign("node", "Millrace node");
-        List<String> open = new ArrayList<>();
-        List<String> closed = new ArrayList<>();
+    void allClientsAreServedWhileNodesAreSecuredOneAtATime() throws Exception {
+        Map<String, String> certificate = new TestCertificateAuthority(directory.resolve("tls")).sign("node", "Millrace node");
+        List<String> unsecured = new ArrayList<>();
+        List<String> secured = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
-            open.add("127.0.0.1:" + FreePort.find());
-            closed.add("127.0.0.1:" + FreePort.find());
-            start(node, node == 0 ? Map.of("listen", open.get(node)) : Map.of("listen", open.get(node), "cluster.join", open.getFirst()));
+            unsecured.add("127.0.0.1:" + FreePort.find());
+            secured.add("127.0.0.1:" + FreePort.find());
+            start(node, node == 0 ? Map.of("listen", unsecured.get(node)) : Map.of("listen", unsecured.get(node), "cluster.join", unsecured.getFirst()));
         }
         try (Admin admin = Admin.create(client(0, "Platform:test"))) {
             admin.createTopics(List.of(new NewTopic("orders", PARTITIONS, (short) NODES))).all().get();
         }
         // The file that 'millrace secure' writes next to the first node's data.
         ScramMechanism mechanism = ScramMechanism.SCRAM_SHA_512;
-        Path users = Files.writeString(folder.resolve("first-users.properties"), mechanism.mechanismName() + "\\ shop="
+        Path users = Files.writeString(directory.resolve("first-users.properties"), mechanism.mechanismName() + "\\ shop="
                 + ScramCredentialUtils.credentialToString(new ScramFormatter(mechanism).generateCredential("secret", 4096)) + "\n");
-        Map<String, Object> anybody = Map.of("bootstrap.servers", String.join(",", open));
-        Map<String, Object> shop = Map.of("bootstrap.servers", String.join(",", closed), "security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512",
+        Map<String, Object> anonymous = Map.of("bootstrap.servers", String.join(",", unsecured));
+        Map<String, Object> shop = Map.of("bootstrap.servers", String.join(",", secured), "security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-512",
                 "sasl.jaas.config", "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"shop\" password=\"secret\";",
                 "ssl.truststore.type", "PEM", "ssl.truststore.location", certificate.get("ssl.certificate"));
         for (int node = 0; node < NODES; node++) {
-            Map<String, String> both = new HashMap<>(certificate);
-            both.putAll(Map.of("listeners", "PLAINTEXT://" + open.get(node) + ",SASL_SSL://" + closed.get(node), "super.users", "User:shop",
+            Map<String, String> bothListeners = new HashMap<>(certificate);
+            bothListeners.putAll(Map.of("listeners", "PLAINTEXT://" + unsecured.get(node) + ",SASL_SSL://" + secured.get(node), "super.users", "User:shop",
                     "cluster.ssl.required", "false", "allow.everyone.if.no.acl.found", "true"));
-            start(node, both);
+            start(node, bothListeners);
             assertThat(users).doesNotExist();
-            send("anybody", new HashMap<>(anybody));
-            sendFromWithin();
+            send("anybody", new HashMap<>(anonymous));
+            sendInProcess();
         }
         for (int node = 0; node < NODES; node++) {
-            Map<String, String> one = new HashMap<>(certificate);
-            one.putAll(Map.of("listeners", "SASL_SSL://" + closed.get(node), "super.users", "User:shop"));
-            start(node, one);
+            Map<String, String> securedOnly = new HashMap<>(certificate);
+            securedOnly.putAll(Map.of("listeners", "SASL_SSL://" + secured.get(node), "super.users", "User:shop"));
+            start(node, securedOnly);
             send("shop", new HashMap<>(shop));
-            sendFromWithin();
+            sendInProcess();
         }
         assertThat(committed(shop)).containsExactlyInAnyOrderElementsOf(sent);
     }
@@ -150,8 +150,8 @@ class ClosingOpenClusterTest {
             List<TopicPartition> partitions = IntStream.range(0, PARTITIONS).mapToObj(partition -> new TopicPartition("orders", partition)).toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-            while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
+            Map<TopicPartition, Long> endOffsets = consumer.endOffsets(partitions);
+            while (endOffsets.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
             }
         }

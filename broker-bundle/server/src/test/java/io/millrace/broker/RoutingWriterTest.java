@@ -52,16 +52,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests an in-process writer on the first of three nodes. */
 @Timeout(180)
 @Tag(Suite.SEEDED)
-class SpreadWriterTest {
+class RoutingWriterTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Map<String, String> OPEN = Map.of("listen", "127.0.0.1:0");
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Map<String, String> UNSECURED = Map.of("listen", "127.0.0.1:0");
     private static final int PARTITIONS = 6;
     private static final int TRANSACTIONS = 60;
     private static final int BATCHES = 3;
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private final List<BrokerServer> nodes = new ArrayList<>();
 
     private BrokerServer start(Map<String, String> settings) {
@@ -69,7 +69,7 @@ class SpreadWriterTest {
         if (!nodes.isEmpty()) {
             values.put("cluster.join", nodes.getFirst().advertised());
         }
-        nodes.add(BrokerServer.start(BrokerConfig.with(folder.resolve("node-" + nodes.size()), values)));
+        nodes.add(BrokerServer.start(BrokerConfig.with(directory.resolve("node-" + nodes.size()), values)));
         return nodes.getLast();
     }
 
@@ -79,13 +79,13 @@ class SpreadWriterTest {
     }
 
     /** Retries retriable errors, as a producer does. */
-    private static <T> T ask(Supplier<CompletableFuture<T>> question) throws Exception {
+    private static <T> T withRetries(Supplier<CompletableFuture<T>> request) throws Exception {
         while (true) {
             try {
-                return question.get().get();
-            } catch (ExecutionException refused) {
-                if (!(refused.getCause() instanceof RefusedWriteException why && Errors.forCode(why.errorCode()).exception() instanceof RetriableException)) {
-                    throw refused;
+                return request.get().get();
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof RefusedWriteException cause && Errors.forCode(cause.errorCode()).exception() instanceof RetriableException)) {
+                    throw e;
                 }
                 LockSupport.parkNanos(20_000_000);
             }
@@ -99,29 +99,29 @@ class SpreadWriterTest {
     }
 
     @Test
-    void whatIsDeniedToAJobIsDeniedWhicheverNodeLeadsIt() throws Exception {
-        Map<String, String> closed = new HashMap<>(new TestAuthority(folder.resolve("tls")).sign("node", "Millrace node"));
-        closed.put("listeners", "SASL_SSL://127.0.0.1:0");
-        BrokerServer first = start(closed);
-        BrokerServer second = start(closed);
+    void aDenyAclForAJobAlsoAppliesOnARemoteLeader() throws Exception {
+        Map<String, String> secured = new HashMap<>(new TestCertificateAuthority(directory.resolve("tls")).sign("node", "Millrace node"));
+        secured.put("listeners", "SASL_SSL://127.0.0.1:0");
+        BrokerServer first = start(secured);
+        BrokerServer second = start(secured);
         try (Admin admin = Admin.create(new HashMap<>(first.clientSettings("Platform:test")));
                 LogWriter writer = first.localLogs().writer("Job:copier", "copier", "copier").orElseThrow()) {
             awaitNodes(admin, 2);
             admin.createTopics(Stream.of("salaries", "orders").map(topic -> new NewTopic(topic, Map.of(0, List.of(second.nodeId())))).toList()).all().get();
             admin.createAcls(List.of(new AclBinding(new ResourcePattern(ResourceType.TOPIC, "salaries", PatternType.LITERAL),
                     new AccessControlEntry("Job:copier", "*", AclOperation.WRITE, AclPermissionType.DENY)))).all().get();
-            Producer producer = ask(() -> writer.open(PATIENCE));
+            Producer producer = withRetries(() -> writer.open(TIMEOUT));
             assertThat(writer.append(List.of(LocalWriterTest.batch(new TopicPartition("salaries", 0), producer, 0, "a"),
-                    LocalWriterTest.batch(new TopicPartition("orders", 0), producer, 0, "a")), PATIENCE).get())
+                    LocalWriterTest.batch(new TopicPartition("orders", 0), producer, 0, "a")), TIMEOUT).get())
                     .extracting(Appended::error).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED.code(), (short) 0);
         }
     }
 
     @Test
-    void recordsAreThereOnceAndInOrderWhileLeadersMoveAndANodeGoes() throws Exception {
-        BrokerServer first = start(OPEN);
-        start(OPEN);
-        BrokerServer third = start(OPEN);
+    void recordsAreWrittenOnceAndInOrderWhileLeadersMoveAndANodeStops() throws Exception {
+        BrokerServer first = start(UNSECURED);
+        start(UNSECURED);
+        BrokerServer third = start(UNSECURED);
         TestClients clients = new TestClients(first);
         long seed = Seed.get();
         Random random = new Random(seed);
@@ -129,17 +129,17 @@ class SpreadWriterTest {
         try (Admin admin = clients.admin()) {
             awaitNodes(admin, 3);
             admin.createTopics(List.of(new NewTopic("orders", PARTITIONS, (short) 3).configs(Map.of("min.insync.replicas", "2")))).all().get();
-            CompletableFuture<Void> moves = CompletableFuture.runAsync(() -> move(admin, done, new Random(seed)));
+            CompletableFuture<Void> moves = CompletableFuture.runAsync(() -> moveLeaders(admin, done, new Random(seed)));
             Map<TopicPartition, List<String>> committed = new HashMap<>();
             IntStream.range(0, PARTITIONS).forEach(partition -> committed.put(new TopicPartition("orders", partition), new ArrayList<>()));
             try (LogWriter writer = first.localLogs().writer("copier", "copier").orElseThrow()) {
-                Producer producer = ask(() -> writer.open(PATIENCE));
+                Producer producer = withRetries(() -> writer.open(TIMEOUT));
                 for (int transaction = 0; transaction < TRANSACTIONS; transaction++) {
                     if (transaction == TRANSACTIONS / 2) {
                         third.close();
                     }
                     Map<TopicPartition, List<String>> written = new HashMap<>();
-                    List<CompletableFuture<List<Appended>>> answers = new ArrayList<>();
+                    List<CompletableFuture<List<Appended>>> results = new ArrayList<>();
                     for (int number = 0; number < BATCHES; number++) {
                         List<Batch> batches = new ArrayList<>();
                         for (TopicPartition partition : committed.keySet()) {
@@ -150,16 +150,16 @@ class SpreadWriterTest {
                                 before.add(value);
                             }
                         }
-                        answers.add(writer.append(batches, PATIENCE));
+                        results.add(writer.append(batches, TIMEOUT));
                     }
-                    for (CompletableFuture<List<Appended>> answer : answers) {
-                        assertThat(answer.get()).as("seed %d, transaction %d", seed, transaction).extracting(Appended::error).containsOnly((short) 0);
+                    for (CompletableFuture<List<Appended>> result : results) {
+                        assertThat(result.get()).as("seed %d, transaction %d", seed, transaction).extracting(Appended::error).containsOnly((short) 0);
                     }
                     Producer current = producer;
                     long position = transaction;
-                    ask(() -> writer.commit(current, new Committer("copiers", "", -1, Optional.empty()), List.of(new Position("orders", 0, position, -1, ""))));
+                    withRetries(() -> writer.commit(current, new Committer("copiers", "", -1, Optional.empty()), List.of(new Position("orders", 0, position, -1, ""))));
                     boolean commits = transaction % 5 > 0;
-                    producer = ask(() -> writer.end(current, commits));
+                    producer = withRetries(() -> writer.end(current, commits));
                     if (commits) {
                         written.forEach((partition, values) -> committed.get(partition).addAll(values));
                     }
@@ -177,7 +177,7 @@ class SpreadWriterTest {
     }
 
     /** Keeps moving partition leaders between the nodes, including those of the coordinators' partitions. */
-    private static void move(Admin admin, AtomicBoolean done, Random random) {
+    private static void moveLeaders(Admin admin, AtomicBoolean done, Random random) {
         List<String> topics = List.of("orders", "__transaction_state", "__consumer_offsets");
         while (!done.get()) {
             TopicPartition moved = new TopicPartition(topics.get(random.nextInt(topics.size())), random.nextInt(4));
@@ -186,7 +186,7 @@ class SpreadWriterTest {
             try {
                 admin.alterPartitionReassignments(Map.of(moved, Optional.of(new NewPartitionReassignment(replicas)))).all().get();
                 admin.electLeaders(ElectionType.PREFERRED, Set.of(moved)).partitions().get();
-            } catch (ExecutionException | InterruptedException notNow) {
+            } catch (ExecutionException | InterruptedException e) {
                 // This move failed; try the next one.
             }
             LockSupport.parkNanos(20_000_000);

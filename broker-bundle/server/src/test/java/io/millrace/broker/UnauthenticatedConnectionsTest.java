@@ -16,20 +16,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients that connect and never authenticate. */
 @Timeout(60)
-class SilentClientsTest {
+class UnauthenticatedConnectionsTest {
 
-    private static final int MOST = 500;
-    private static final int MORE = 20;
+    private static final int MAX_CONNECTIONS = 500;
+    private static final int EXCESS = 20;
 
     @Test
-    void thoseThatAreOldestMakeRoomForOthers(@TempDir Path data) throws IOException {
+    void theOldestConnectionsAreClosedAtTheLimit(@TempDir Path data) throws IOException {
         List<Socket> clients = new ArrayList<>();
         try (BrokerServer broker = BrokerServer.start(BrokerConfig.with(data, Map.of("listeners", "SASL_PLAINTEXT://127.0.0.1:0")))) {
             int port = Integer.parseInt(broker.advertised().substring(broker.advertised().lastIndexOf(':') + 1));
-            for (int i = 0; i < MOST + MORE; i++) {
+            for (int i = 0; i < MAX_CONNECTIONS + EXCESS; i++) {
                 clients.add(new Socket("127.0.0.1", port));
             }
-            for (Socket oldest : clients.subList(0, MORE)) {
+            for (Socket oldest : clients.subList(0, EXCESS)) {
                 oldest.setSoTimeout(5_000);
                 assertThat(oldest.getInputStream().read()).as("the connection is closed").isEqualTo(-1);
             }
