@@ -36,7 +36,7 @@ class ConsoleIT {
             browser.click("Update");
             browser.selectFile(PluginFile.sample("2.0.0").writeTo(directory.resolve("sample-2.0.0.jar")));
             browser.click("Update");
-            browser.awaitText("Go back to 1.0.0");
+            browser.awaitText("Roll back to 1.0.0");
 
             browser.click("Connectors");
             browser.click("Create connector");
@@ -77,7 +77,7 @@ class ConsoleIT {
             for (String route : List.of("", "topics", "topics/lines", "topics/lines/settings", "groups/readers", "connectors/lines", "new/connector", "edit/connector/lines", "jobs",
                     "plugins/sample", "access", "topics/lines/messages/0/1", "nodes")) {
                 browser.value("document.querySelector('main > *').isOld = true; location.hash = '#/" + route + "'");
-                browser.await("!(document.querySelector('main > *') ?? {isOld: true}).isOld && !document.body.innerText.includes('One moment')");
+                browser.await("!(document.querySelector('main > *') ?? {isOld: true}).isOld && !/Loading…|Please wait…/.test(document.body.innerText)");
                 assertThat(browser.value("document.activeElement.closest('main') !== null").asBoolean()).as("the focus is in the content of %s", route).isTrue();
                 assertThat(browser.unnamedElements()).as(route).isEmpty();
             }

@@ -72,7 +72,7 @@ class ConsolePagesIT {
                 browser.awaitText("assignments of its members cannot be read");
 
                 browser.click("Users & ACLs");
-                browser.awaitText("Clients do not log in on this node");
+                browser.awaitText("Clients do not authenticate on this node");
                 browser.awaitText("ACLs are off");
                 browser.awaitTexts("main button");
                 browser.inspect("open-access");

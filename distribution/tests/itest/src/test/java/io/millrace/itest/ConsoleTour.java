@@ -135,7 +135,7 @@ record ConsoleTour(Browser browser, String url, Map<String, Object> client, Path
         browser.click("Resend");
         browser.type("Topic", "retrys");
         browser.click("Resend");
-        browser.awaitText("there is no topic retrys");
+        browser.awaitText("topic retrys does not exist");
         browser.type("Topic", "retries");
         browser.type("Partition", "7");
         browser.inspect(scenario + "-resend");

@@ -150,7 +150,7 @@ class SecurityIT {
             browser.type("Name", "reader");
             browser.type("Password", "guessed");
             browser.click("Log in");
-            browser.awaitText("the name or the password is wrong");
+            browser.awaitText("wrong user name or password");
             browser.type("Password", password);
             browser.click("Log in");
             browser.click("lines");
