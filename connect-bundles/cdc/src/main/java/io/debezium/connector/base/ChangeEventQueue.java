@@ -52,14 +52,14 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
     private long takenNanos = System.nanoTime() - COMPANY_NANOS;
     private RuntimeException failure;
 
-    private ChangeEventQueue(Builder<T> made) {
-        pollNanos = (made.pollInterval.compareTo(SHORTEST_POLL) < 0 ? SHORTEST_POLL : made.pollInterval).toNanos();
-        batch = made.maxBatchSize;
-        capacity = made.maxQueueSize;
-        capacityInBytes = made.maxQueueSizeInBytes;
-        loggingContext = made.loggingContextSupplier;
-        holdsBack = made.buffering;
-        events = made.queueProvider;
+    private ChangeEventQueue(Builder<T> builder) {
+        pollNanos = (builder.pollInterval.compareTo(SHORTEST_POLL) < 0 ? SHORTEST_POLL : builder.pollInterval).toNanos();
+        batch = builder.maxBatchSize;
+        capacity = builder.maxQueueSize;
+        capacityInBytes = builder.maxQueueSizeInBytes;
+        loggingContext = builder.loggingContextSupplier;
+        holdsBack = builder.buffering;
+        events = builder.queueProvider;
     }
 
     /** The builder methods that Debezium's tasks call. */
@@ -205,10 +205,10 @@ public final class ChangeEventQueue<T extends Sizeable> implements ChangeEventQu
 
     /** @throws RuntimeException the producer's failure, if there was one */
     private void await(int count, long nanos) throws InterruptedException {
-        long left = nanos;
-        while (failure == null && events.size() < count && !isFull() && left > 0) {
+        long remainingNanos = nanos;
+        while (failure == null && events.size() < count && !isFull() && remainingNanos > 0) {
             awaited = count;
-            left = arrived.awaitNanos(left);
+            remainingNanos = arrived.awaitNanos(remainingNanos);
         }
         awaited = NOBODY_WAITS;
         if (failure != null) {

@@ -34,8 +34,8 @@ public record PostgresChangeEventSourceFactory(PostgresConnectorConfig config, S
 
     @Override
     public SnapshotChangeEventSource<PostgresPartition, PostgresOffsetContext> getSnapshotChangeEventSource(SnapshotProgressListener<PostgresPartition> progress,
-            NotificationService<PostgresPartition, PostgresOffsetContext> notices) {
-        return new PostgresSnapshotChangeEventSource(config, snapshots, connections, streamed, dispatcher, clock, progress, newSlot, slot, notices);
+            NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
+        return new PostgresSnapshotChangeEventSource(config, snapshots, connections, streamed, dispatcher, clock, progress, newSlot, slot, notifications);
     }
 
     @Override
@@ -46,12 +46,12 @@ public record PostgresChangeEventSourceFactory(PostgresConnectorConfig config, S
     @Override
     public Optional<IncrementalSnapshotChangeEventSource<PostgresPartition, ? extends DataCollectionId>> getIncrementalSnapshotChangeEventSource(
             PostgresOffsetContext offset, SnapshotProgressListener<PostgresPartition> progress, DataChangeEventListener<PostgresPartition> listener,
-            NotificationService<PostgresPartition, PostgresOffsetContext> notices) {
+            NotificationService<PostgresPartition, PostgresOffsetContext> notifications) {
         boolean readOnly = config.isReadOnlyConnection();
         if (!readOnly && config.getSignalingDataCollectionIds().isEmpty()) {
             return Optional.empty();
         }
         Chunks chunks = new Chunks(config, new ChunkSchema(task, config, streamed, connections.mainConnection()), dispatcher, listener, errors);
-        return Optional.of(readOnly ? new ReadOnlySnapshot(chunks, clock, progress, notices) : new SignalledSnapshot(chunks, clock, progress, notices));
+        return Optional.of(readOnly ? new ReadOnlySnapshot(chunks, clock, progress, notifications) : new SignalledSnapshot(chunks, clock, progress, notifications));
     }
 }

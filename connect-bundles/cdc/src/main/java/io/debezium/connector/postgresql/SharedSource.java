@@ -23,23 +23,23 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
      * The schema shared by all instances. Schemas that are equal but not identical would be compared field by field for
      * every record. Guarded by the class.
      */
-    private static Schema common;
+    private static Schema sharedSchema;
 
     /**
      * The last struct and its inputs. Most are compared by identity: Debezium assigns a new object on every change.
      *
      * @param plain whether it describes a streamed change without a replication origin or xmin
      */
-    private record Made(SourceInfo of, Lsn lsn, Instant at, Long transaction, String schema, String table, SnapshotRecord snapshot, boolean plain, Struct struct) {
+    private record Cached(SourceInfo info, Lsn lsn, Instant timestamp, Long transaction, String schema, String table, SnapshotRecord snapshot, boolean plain, Struct struct) {
 
-        boolean serves(SourceInfo source) {
-            return of == source && lsn == source.lsn() && at == source.timestamp() && Objects.equals(transaction, source.txId()) && schema == source.schemaName()
-                    && table == source.tableName() && snapshot == source.snapshot() && at != null;
+        boolean matches(SourceInfo source) {
+            return info == source && lsn == source.lsn() && timestamp == source.timestamp() && Objects.equals(transaction, source.txId()) && schema == source.schemaName()
+                    && table == source.tableName() && snapshot == source.snapshot() && timestamp != null;
         }
 
         /** The server sends a transaction's timestamp once, so its changes share one object. */
-        boolean isOfTransaction(SourceInfo source) {
-            return of == source && lsn != null && source.lsn() != null && at == source.timestamp() && at != null && transaction != null && transaction.equals(source.txId())
+        boolean isSameTransaction(SourceInfo source) {
+            return info == source && lsn != null && source.lsn() != null && timestamp == source.timestamp() && timestamp != null && transaction != null && transaction.equals(source.txId())
                     && schema.equals(source.schemaName()) && table.equals(source.tableName()) && snapshot == source.snapshot() && isPlain(source) && plain;
         }
 
@@ -49,19 +49,19 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
     }
 
     private Schema schema;
-    private volatile Made latest;
+    private volatile Cached latest;
 
     @Override
     public void init(String connector, String version, CommonConnectorConfig config) {
         super.init(connector, version, config);
-        schema = common(super.schema());
+        schema = intern(super.schema());
     }
 
-    private static synchronized Schema common(Schema made) {
-        if (!made.equals(common)) {
-            common = made;
+    private static synchronized Schema intern(Schema schema) {
+        if (!schema.equals(sharedSchema)) {
+            sharedSchema = schema;
         }
-        return common;
+        return sharedSchema;
     }
 
     @Override
@@ -71,20 +71,20 @@ public final class SharedSource extends PostgresSourceInfoStructMaker {
 
     @Override
     public Struct struct(SourceInfo source) {
-        Made made = latest;
-        if (made == null || !made.serves(source)) {
-            Struct struct = made != null && made.isOfTransaction(source) ? next(made.struct, source.lsn()) : UncheckedStruct.copyOf(super.struct(source));
-            made = new Made(source, source.lsn(), source.timestamp(), source.txId(), source.schemaName(), source.tableName(), source.snapshot(), Made.isPlain(source), struct);
-            latest = made;
+        Cached cached = latest;
+        if (cached == null || !cached.matches(source)) {
+            Struct struct = cached != null && cached.isSameTransaction(source) ? next(cached.struct, source.lsn()) : UncheckedStruct.copyOf(super.struct(source));
+            cached = new Cached(source, source.lsn(), source.timestamp(), source.txId(), source.schemaName(), source.tableName(), source.snapshot(), Cached.isPlain(source), struct);
+            latest = cached;
         }
-        return made.struct;
+        return cached.struct;
     }
 
     /** Returns the struct for another change of the same transaction, which differs only in its LSN. */
-    private static Struct next(Struct before, Lsn lsn) {
-        String sequence = before.getString(SourceInfo.SEQUENCE_KEY);
+    private static Struct next(Struct previous, Lsn lsn) {
+        String sequence = previous.getString(SourceInfo.SEQUENCE_KEY);
         // The first element is the commit LSN of the previous transaction.
-        return UncheckedStruct.copyOf(before).set(SourceInfo.LSN_KEY, lsn.asLong()).set(SourceInfo.SEQUENCE_KEY,
+        return UncheckedStruct.copyOf(previous).set(SourceInfo.LSN_KEY, lsn.asLong()).set(SourceInfo.SEQUENCE_KEY,
                 sequence.substring(0, sequence.indexOf(',') + 1) + '"' + lsn.asLong() + "\"]");
     }
 }

@@ -33,41 +33,41 @@ public final class CommonEventMeter implements CommonEventMetricsMXBean {
     public CommonEventMeter(Clock clock, EventMetadataProvider provider) {
         this.clock = clock;
         this.provider = provider;
-        for (Operation kind : Operation.values()) {
-            kinds.put(kind, new LongAdder());
+        for (Operation operation : Operation.values()) {
+            kinds.put(operation, new LongAdder());
         }
     }
 
     /** @param operation null if unknown */
-    private void count(Operation kind) {
+    private void count(Operation operation) {
         all.increment();
-        if (kind != null) {
-            kinds.get(kind).increment();
+        if (operation != null) {
+            kinds.get(operation).increment();
         }
         lastMillis = clock.currentTimeInMillis();
     }
 
-    public void onEvent(DataCollectionId source, OffsetContext offset, Object key, Struct value, Operation kind) {
+    public void onEvent(DataCollectionId source, OffsetContext offset, Object key, Struct value, Operation operation) {
         last = new Event(source, offset, key, value);
-        count(kind);
+        count(operation);
     }
 
     public void onFilteredEvent() {
         onFilteredEvent(null);
     }
 
-    public void onFilteredEvent(Operation kind) {
+    public void onFilteredEvent(Operation operation) {
         filtered.increment();
-        count(kind);
+        count(operation);
     }
 
     public void onErroneousEvent() {
         onErroneousEvent(null);
     }
 
-    public void onErroneousEvent(Operation kind) {
+    public void onErroneousEvent(Operation operation) {
         erroneous.increment();
-        count(kind);
+        count(operation);
     }
 
     @Override
@@ -78,8 +78,8 @@ public final class CommonEventMeter implements CommonEventMetricsMXBean {
 
     @Override
     public long getMilliSecondsSinceLastEvent() {
-        long then = lastMillis;
-        return then < 0 ? -1 : clock.currentTimeInMillis() - then;
+        long lastEventMillis = lastMillis;
+        return lastEventMillis < 0 ? -1 : clock.currentTimeInMillis() - lastEventMillis;
     }
 
     @Override

@@ -38,7 +38,7 @@ class ChangeEventQueueTest {
     }
 
     @Test
-    void anEventThatComesAloneIsHandedOverAtOnce() throws Exception {
+    void aSingleEventIsDeliveredImmediately() throws Exception {
         ChangeEventQueue<Event> queue = queue().build();
         for (int i = 0; i < 10; i++) {
             queue.enqueue(new Event(0, i));
@@ -47,7 +47,7 @@ class ChangeEventQueueTest {
     }
 
     @Test
-    void whoeverWaitsIsWokenByAnEventAndByAFailure() throws Exception {
+    void aBlockedPollIsWokenByAnEventAndByAFailure() throws Exception {
         ChangeEventQueue<Event> queue = queue().build();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<List<Event>> event = threads.submit(queue::poll);
@@ -60,7 +60,7 @@ class ChangeEventQueueTest {
     }
 
     @Test
-    void everyEventComesOnceAndInTheOrderOfItsProducerHoweverSmallTheQueueIs() throws Exception {
+    void everyEventIsDeliveredOnceInProducerOrderForAnyQueueSize() throws Exception {
         long seed = Seed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {
@@ -90,7 +90,7 @@ class ChangeEventQueueTest {
     }
 
     @Test
-    void theLastEventCanBeChangedWhileItIsHeldBack() throws Exception {
+    void theLastEventCanBeChangedWhileItIsBuffered() throws Exception {
         ChangeEventQueue<Event> queue = queue().buffering().build();
         queue.enqueue(new Event(0, 1));
         queue.enqueue(new Event(0, 2));
