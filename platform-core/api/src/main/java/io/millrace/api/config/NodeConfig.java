@@ -103,7 +103,7 @@ public final class NodeConfig {
     private String property(String name) {
         String value = context.getProperty(name);
         if (value == null) {
-            throw new IllegalArgumentException("no bundle declares the configuration key " + name
+            throw new IllegalArgumentException("no bundle declares the setting " + name
                     + "; declare it in MILLRACE-INF/config-keys.properties");
         }
         return value;

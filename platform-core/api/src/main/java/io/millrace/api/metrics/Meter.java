@@ -27,7 +27,7 @@ public record Meter(Kind kind, String name, String help, double scale, String mb
 
     public static Meter counter(String name, String help) {
         if (!name.endsWith("_total")) {
-            throw new IllegalArgumentException("the counter " + name + " must be called " + name + "_total");
+            throw new IllegalArgumentException("the counter " + name + " must be named " + name + "_total");
         }
         return new Meter(Kind.COUNTER, name, help, 1, "");
     }

@@ -14,7 +14,7 @@ public record Tags(List<String> pairs) {
 
     public Tags {
         if (pairs.size() % 2 != 0) {
-            throw new IllegalArgumentException("tags are pairs of name and value, not " + pairs);
+            throw new IllegalArgumentException("tags must be pairs of name and value, not " + pairs);
         }
         pairs = List.copyOf(pairs);
     }

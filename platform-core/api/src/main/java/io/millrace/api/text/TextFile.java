@@ -64,9 +64,9 @@ public record TextFile(String content, boolean isUnicode) {
         for (int i = 0; i < lines.length; i++) {
             Matcher escape = BROKEN_ESCAPE.matcher(lines[i]);
             if (!lines[i].stripLeading().matches("[#!].*") && escape.find()) {
-                return "line " + (i + 1) + ": " + escape.group(1) + " is no character; a backslash is written as \\\\";
+                return "line " + (i + 1) + ": " + escape.group(1) + " is not a valid escape; write a backslash as \\\\";
             }
         }
-        return "a \\u is not followed by four hexadecimal digits; a backslash is written as \\\\";
+        return "a \\u is not followed by four hexadecimal digits; write a backslash as \\\\";
     }
 }

@@ -64,7 +64,7 @@ class TextFileTest {
     @Test
     void aWindowsPathThatLooksLikeAnEscapeIsNamedWithItsLine() {
         assertThatThrownBy(() -> new TextFile("# C:\\users\r\na=C:\\\\users\r\nb=C:\\users\\x\r\n", true).properties())
-                .hasMessage("line 3: \\users\\x is no character; a backslash is written as \\\\");
+                .hasMessage("line 3: \\users\\x is not a valid escape; write a backslash as \\\\");
     }
 
     @Test

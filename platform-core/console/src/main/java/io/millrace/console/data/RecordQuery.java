@@ -54,10 +54,10 @@ record RecordQuery(String topic, HttpCall call) {
         return starts;
     }
 
-    long number(String name, long otherwise) {
+    long number(String name, long defaultValue) {
         String text = call.parameter(name).orElse("");
         try {
-            return text.isBlank() ? otherwise : Long.parseLong(text.strip());
+            return text.isBlank() ? defaultValue : Long.parseLong(text.strip());
         } catch (NumberFormatException _) {
             throw new HttpError(422, name + " must be an integer, not " + text);
         }
@@ -71,11 +71,11 @@ record RecordQuery(String topic, HttpCall call) {
      * Parses a parameter that {@link #cursor(Map)} wrote. It may come from an old link, so an offset that retention has
      * deleted becomes the log start offset.
      *
-     * @param otherwise the offsets of the partitions that are missing from the cursor
+     * @param defaults the offsets of the partitions that are missing from the cursor
      */
-    Map<TopicPartition, Long> cursor(String name, Map<TopicPartition, Long> otherwise, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
+    Map<TopicPartition, Long> cursor(String name, Map<TopicPartition, Long> defaults, Map<TopicPartition, Long> startOffsets, Map<TopicPartition, Long> endOffsets) {
         String text = call.parameter(name).orElse("");
-        Map<TopicPartition, Long> offsets = new HashMap<>(otherwise);
+        Map<TopicPartition, Long> offsets = new HashMap<>(defaults);
         try {
             for (String entry : text.split(",")) {
                 String[] parts = entry.split(":", 2);

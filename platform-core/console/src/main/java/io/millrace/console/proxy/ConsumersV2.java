@@ -150,20 +150,20 @@ final class ConsumersV2 {
         }
     }
 
-    private static void subscribe(ConsumerInstance instance, Fields requested) {
-        List<String> topics = requested.texts("topics");
-        if (!requested.has("topic_pattern")) {
+    private static void subscribe(ConsumerInstance instance, Fields body) {
+        List<String> topics = body.texts("topics");
+        if (!body.has("topic_pattern")) {
             if (topics.isEmpty()) {
-                throw requested.invalid("topics", "must be a list of names, unless topic_pattern is given");
+                throw body.invalid("topics", "must be a list of names, unless topic_pattern is given");
             }
             instance.subscribe(Set.copyOf(topics));
         } else if (!topics.isEmpty()) {
             throw new ProxyError(ProxyError.ILLEGAL_STATE, "topics and topic_pattern are mutually exclusive");
         } else {
             try {
-                instance.subscribe(Pattern.compile(requested.text("topic_pattern")));
+                instance.subscribe(Pattern.compile(body.text("topic_pattern")));
             } catch (PatternSyntaxException e) {
-                throw requested.invalid("topic_pattern", "is not a valid regular expression: " + e.getDescription());
+                throw body.invalid("topic_pattern", "is not a valid regular expression: " + e.getDescription());
             }
         }
     }

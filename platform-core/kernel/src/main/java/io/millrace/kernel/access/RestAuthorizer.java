@@ -131,7 +131,7 @@ public final class RestAuthorizer {
         String authorization = headers.get("authorization");
         if (authorization == null) {
             Optional<String> user = user(headers);
-            // CSRF protection: browsers send the origin of a modifying request, and the listener has already checked it.
+            // CSRF protection: browsers send the origin of a modifying request, and the listener has checked it.
             if (user.isPresent() && !method.equals("GET") && !headers.containsKey("origin") && !"same-origin".equals(headers.get("sec-fetch-site"))) {
                 throw new HttpError(403, "the session cookie is valid only for the web console, and this request has no Origin header; send a user name and password (HTTP Basic)");
             }

@@ -14,7 +14,7 @@ public final class RoutePermissions {
     public enum Permission {
         /** Needs no authentication. */
         NONE(null),
-        /** Any authenticated user. The route acts as that user's Kafka client, so the broker authorizes each request. */
+        /** Any authenticated user. The route acts as that user's Kafka client, so the broker authorizes it. */
         AUTHENTICATED(null),
         /** Read status and metrics. */
         VIEW("DESCRIBE"),

@@ -55,7 +55,7 @@ final class RequestForwarder {
         headers.keySet().retainAll(FORWARDED_HEADERS);
         String query = target.getRawQuery() == null ? "" : "?" + target.getRawQuery();
         try {
-            return forward(peers.call(leader, call.method(), path(target) + query, headers, body(call), TIMEOUT));
+            return toHttpAnswer(peers.call(leader, call.method(), path(target) + query, headers, body(call), TIMEOUT));
         } catch (IOException e) {
             throw new HttpError(503, e.getMessage() + "; it is the leader for '" + role + "'" + RETRY_HINT);
         }
@@ -74,7 +74,7 @@ final class RequestForwarder {
         return length == null ? stream : BodyPublishers.fromPublisher(stream, Long.parseLong(length));
     }
 
-    static HttpAnswer forward(HttpResponse<byte[]> response) {
+    static HttpAnswer toHttpAnswer(HttpResponse<byte[]> response) {
         Map<String, String> headers = new HashMap<>();
         response.headers().map().forEach((name, values) -> headers.put(name, String.join(", ", values)));
         headers.keySet().removeAll(HOP_HEADERS);

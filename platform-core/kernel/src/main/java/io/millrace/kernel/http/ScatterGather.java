@@ -33,7 +33,7 @@ public record ScatterGather(PeerNodes peers) implements OtherNodes {
         for (ClusterNode node : peers.others()) {
             threads.add(Thread.ofVirtual().start(() -> {
                 try {
-                    responses.put(node.id(), RequestForwarder.forward(peers.call(node, method, target, forwardedHeaders, BodyPublishers.noBody(), timeout)));
+                    responses.put(node.id(), RequestForwarder.toHttpAnswer(peers.call(node, method, target, forwardedHeaders, BodyPublishers.noBody(), timeout)));
                 } catch (IOException e) {
                     LOG.debug("{} {}: {}", method, target, e.getMessage());
                 } catch (InterruptedException e) {

@@ -139,7 +139,7 @@ final class Installation {
                     throw new UnknownPluginException(name);
                 }
                 throw new PluginException("plugin " + name + (version == null ? " has no earlier version" : " has no earlier version " + version)
-                        + " that is retained" + (kept.isEmpty() ? "" : " (retained: " + String.join(", ", kept.stream().map(StoredPlugin::version).toList())
+                        + " in its store" + (kept.isEmpty() ? "" : " (retained: " + String.join(", ", kept.stream().map(StoredPlugin::version).toList())
                         + ")") + "; update it from a file instead");
             }
             StoredPlugin target = found.get();

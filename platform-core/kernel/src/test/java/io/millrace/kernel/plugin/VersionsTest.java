@@ -144,7 +144,7 @@ class VersionsTest {
             plugins().update("greeter", greeter(version));
         }
         assertThatThrownBy(() -> plugins().rollback("greeter", "1.0.0"))
-                .hasMessageContaining("has no earlier version 1.0.0 that is retained (retained: 1.3.0, 1.2.0, 1.1.0)");
+                .hasMessageContaining("has no earlier version 1.0.0 in its store (retained: 1.3.0, 1.2.0, 1.1.0)");
         assertThat(plugins().rollback("greeter", "1.1.0").version()).isEqualTo("1.1.0");
     }
 
