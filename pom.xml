@@ -25,12 +25,12 @@
 
   <properties>
     <skipTests>false</skipTests>
-    <!-- For who runs one integration test: -DskipUnitTests -Dit.test=NAME. -->
+    <!-- To run a single integration test: -DskipUnitTests -Dit.test=NAME. -->
     <skipUnitTests>${skipTests}</skipUnitTests>
-    <!-- The modules before the one that has it; distribution/tests/itest refuses a name that it does not have. -->
+    <!-- Lets the build pass modules that lack the named test. distribution/tests/itest still fails on an unknown name. -->
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <test.jvm>-XX:-UsePerfData</test.jvm>
-    <!-- The gate: whatever is in no named suite. -->
+    <!-- The gate runs every test that is not in a named suite. -->
     <test.suite/>
     <test.tags>!faults &amp; !compat &amp; !timing &amp; !search</test.tags>
     <unit.tags>${test.tags}</unit.tags>
@@ -40,13 +40,13 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <!-- What plugins and in-platform clients see; the newest set of which all four parts exist and link together. -->
+    <!-- The version for plugins and in-process clients: the newest one for which all four artifacts exist and link together. -->
     <kafka.api.version>4.3.1</kafka.api.version>
-    <!-- The one Kafka Streams is made with. -->
+    <!-- The version that Kafka Streams is built with. -->
     <rocksdb.version>10.1.3</rocksdb.version>
     <!-- The broker's private wire codecs. -->
     <kafka.wire.version>4.4.0</kafka.wire.version>
-    <!-- Above what kafka-clients declares: the declared ones have known denial-of-service holes. -->
+    <!-- Newer than the versions that kafka-clients declares, which have known denial-of-service vulnerabilities. -->
     <lz4.version>1.13.0</lz4.version>
     <snappy.version>1.1.10.12</snappy.version>
     <jose4j.version>0.9.6</jose4j.version>
@@ -70,15 +70,15 @@
     <bnd.version>7.3.0</bnd.version>
     <junit.version>6.1.3</junit.version>
     <jmh.version>1.37</jmh.version>
-    <!-- As connect-runtime asks for. -->
+    <!-- The version that connect-runtime declares. -->
     <maven.artifact.version>3.9.15</maven.artifact.version>
-    <!-- Above what Maven's libraries declare: 3.6.0 has CVE-2025-67030. -->
+    <!-- Newer than the version that Maven's libraries declare: 3.6.0 has CVE-2025-67030. -->
     <plexus-utils.version>3.6.4</plexus-utils.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.4.2</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <!-- The one Micrometer is made with. -->
+    <!-- The version that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <errorprone.version>2.53.0</errorprone.version>
     <testcontainers.version>1.21.4</testcontainers.version>
@@ -191,7 +191,7 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version>
         </plugin>
         <plugin>
-          <!-- A module becomes a bundle by naming this plugin; what is special about it stands in its bnd.bnd. -->
+          <!-- A module becomes a bundle by declaring this plugin. Module-specific instructions go into its bnd.bnd. -->
           <groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId><version>${bnd.version}</version>
           <extensions>true</extensions>
           <executions>
@@ -212,7 +212,7 @@
     </pluginManagement>
   </build>
   <profiles>
-    <!-- Maven runs on an older Java, which mvnw avoids: find a JDK 25 to compile and test with. -->
+    <!-- If Maven runs on an older Java (mvnw avoids that), find a JDK 25 for compiling and testing. -->
     <profile>
       <id>toolchain</id>
       <activation><jdk>(,25)</jdk></activation>
@@ -243,7 +243,7 @@
                   <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
                 </annotationProcessorPaths>
                 <compilerArgs combine.children="append">
-                  <!-- Error Prone reads the trees of javac, which runs in a process of its own where another Java runs Maven; .mvn/jvm.config is for the other case. -->
+                  <!-- Error Prone needs javac's internals. These flags apply to a forked javac; .mvn/jvm.config has them for javac inside Maven. -->
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -268,7 +268,7 @@
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Files that were there before the linter are not held against it. -->
+                <!-- Files that predate the linter are excluded from it. -->
                 <id>lint</id>
                 <phase>initialize</phase>
                 <goals><goal>run</goal></goals>
@@ -301,7 +301,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What ./millrace builds with, together with -DskipLint: no tests, no archive, no recorded start. -->
+    <!-- The profile that ./millrace uses, together with -DskipLint: no tests, no archive, no startup recording. -->
     <profile>
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
@@ -320,7 +320,7 @@
         <dependency><groupId>io.millrace</groupId><artifactId>millrace-test-support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
       </dependencies>
     </profile>
-    <!-- Most tests and their nodes live for seconds, and end before the second compiler has paid. Who runs one test by name may measure: it has the JVM of users. -->
+    <!-- Most tests and their nodes run too briefly for the C2 compiler to pay off. A test that is run by name may be a benchmark, so it gets the default JVM. -->
     <profile>
       <id>whole-build</id>
       <activation><property><name>!it.test</name></property></activation>
@@ -349,12 +349,12 @@
       <properties>
         <test.suite>search</test.suite>
         <test.tags>search | (seeded &amp; !faults &amp; !compat &amp; !timing)</test.tags>
-        <!-- Thousands of simulated clusters are worth both compilers. -->
+        <!-- Simulating thousands of clusters takes long enough for C2 to pay off. -->
         <test.jvm>-XX:-UsePerfData</test.jvm>
         <test.options>-Dseeds.factor=10 -Dmillrace.fuzz.seconds=15</test.options>
       </properties>
     </profile>
-    <!-- A test that is asked for by name runs, whatever suite it belongs to. -->
+    <!-- A test that is selected by name runs regardless of its suite. -->
     <profile>
       <id>named-test</id>
       <activation><property><name>test</name></property></activation>
@@ -365,7 +365,7 @@
       <activation><property><name>it.test</name></property></activation>
       <properties><integration.tags>any() | none()</integration.tags></properties>
     </profile>
-    <!-- JMH beside what it measures, in src/jmh/java of a module. -->
+    <!-- JMH benchmarks are in src/jmh/java of the module that they measure. -->
     <profile>
       <id>benchmarks</id>
       <properties><bench>.*</bench></properties>
@@ -387,7 +387,7 @@
                 <execution>
                   <id>benchmarks</id><goals><goal>exec</goal></goals>
                   <configuration>
-                    <!-- Modules without benchmarks are only built on the way. -->
+                    <!-- Modules without benchmarks are only built as dependencies. -->
                     <skip>true</skip>
                     <executable>${java.home}/bin/java</executable>
                     <classpathScope>test</classpathScope>

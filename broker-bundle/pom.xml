@@ -6,7 +6,7 @@
   <artifactId>millrace-broker-bundle</artifactId>
   <packaging>pom</packaging>
   <name>Millrace broker modules</name>
-  <!-- Three modules, one bundle: server packs the classes of the other two. -->
+  <!-- Three modules, one bundle: the server module packages the classes of the other two. -->
   <modules>
     <module>storage</module>
     <module>quorum</module>

@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The gate for every change; everything at night and on request.
+        # Every change runs the gate. Nightly and manual runs add all suites.
         suite: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["gate"]' || '["gate", "faults", "compat", "timing", "search"]') }}
     steps:
       - uses: actions/checkout@v4

@@ -20,7 +20,7 @@
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-postgres</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-binlog</artifactId><version>${debezium.version}</version><scope>provided</scope></dependency>
-    <!-- Users install it with its driver, whose licence (LGPL) keeps it out of what is shipped. -->
+    <!-- Users install this connector with its driver, whose licence (LGPL) keeps it out of the distribution. -->
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-mariadb</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -12,9 +12,9 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-postgres</artifactId><scope>test</scope></dependency>
-    <!-- What a capture takes out of a table must get back into one. -->
+    <!-- For testing that the sink can write every value that the CDC connector produces. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-cdc</artifactId><scope>test</scope></dependency>
-    <!-- Any other database than PostgreSQL. -->
+    <!-- For testing against a database other than PostgreSQL. -->
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.3.232</version><scope>test</scope></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -5,11 +5,11 @@
   <parent><groupId>io.millrace</groupId><artifactId>millrace-distribution</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>millrace-assembly</artifactId>
   <packaging>pom</packaging>
-  <name>Millrace distribution folder</name>
+  <name>Millrace distribution assembly</name>
   <properties>
     <folder>${project.build.directory}/millrace</folder>
   </properties>
-  <!-- What the folder is made of; here only so that it is built first. -->
+  <!-- The modules of the distribution, listed only so that they are built first. -->
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-launcher</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-maven</artifactId></dependency>
@@ -33,7 +33,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- After an update of a library, the jar of its old version would stay beside the new one. -->
+        <!-- Without this, the old jar of an upgraded library would remain next to the new one. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
@@ -129,7 +129,7 @@
         </configuration>
         <executions>
           <execution>
-            <!-- The launcher's class path; its classes are shared with no bundle but slf4j's. -->
+            <!-- The launcher's class path. Only slf4j's classes are shared with bundles. -->
             <id>lib</id>
             <phase>prepare-package</phase>
             <goals><goal>copy</goal></goals>
@@ -171,7 +171,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- First what the broker needs, then the broker, then everything that may come while it already serves. -->
+            <!-- Start order: the broker's dependencies, the broker, then the bundles that may start while it is already serving. -->
             <id>system-10-core</id>
             <phase>prepare-package</phase>
             <goals><goal>copy</goal></goals>
@@ -235,7 +235,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Where a Kafka cluster of others takes the place of the broker. -->
+            <!-- Used when an external Kafka cluster replaces the broker. -->
             <id>system-37-remote</id>
             <phase>prepare-package</phase>
             <goals><goal>copy</goal></goals>
@@ -258,7 +258,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Before the stream engine, which looks for it when it starts. -->
+            <!-- Starts before the stream engine, which looks it up at startup. -->
             <id>system-45-kafka-streams</id>
             <phase>prepare-package</phase>
             <goals><goal>copy</goal></goals>
@@ -342,7 +342,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Joined to lib/ on the class path when the demo runs; what is in lib/ already stays there alone. -->
+            <!-- Added to lib/ on the demo's class path. Jars that lib/ already has are not duplicated here. -->
             <id>demo-lib</id>
             <phase>prepare-package</phase>
             <goals><goal>copy</goal></goals>
@@ -366,7 +366,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Records what the launcher's start loads, for the JVM that is at hand; a start without it is slower and nothing else. -->
+        <!-- Records the classes that startup loads, for the JVM of this build. Without the recording, startup is only slower. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -391,11 +391,11 @@
                 <chmod perm="755"><fileset dir="${folder}" includes="millrace,bin/millrace"/></chmod>
                 <copy file="${project.build.directory}/dev/pom.xml" overwrite="true"
                       tofile="${folder}/dev/io/millrace/millrace-plugin-testkit/${project.version}/millrace-plugin-testkit-${project.version}.pom"/>
-                <!-- Maven warns at length of files that it cannot check. -->
+                <!-- Maven prints long warnings about files without a checksum. -->
                 <checksum algorithm="SHA-1" fileext=".sha1" forceoverwrite="yes"><fileset dir="${folder}/dev" includes="**/*.jar,**/*.pom"/></checksum>
-                <!-- A recording fits only the jars that it was made with. -->
+                <!-- A recording is valid only for the jars that it was made with. -->
                 <delete dir="${folder}/cache"/>
-                <!-- Without a recording the first start makes one, so a Java that does not come to an end with it must not hold the build. -->
+                <!-- The first start creates a missing recording, so a JVM that hangs here must not block the build. -->
                 <exec unless:set="quick" executable="${folder}/bin/millrace" failonerror="false" timeout="300000" output="${project.build.directory}/record-start.log">
                   <arg value="record-start"/>
                 </exec>

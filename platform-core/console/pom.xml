@@ -6,7 +6,7 @@
   <artifactId>millrace-console</artifactId>
   <name>Millrace console: the web page, and records over HTTP</name>
   <properties>
-    <!-- What the page is made with: templates (BSD-3-Clause) and charts (MIT), as their makers publish them. -->
+    <!-- The web console's libraries, unmodified: templates (BSD-3-Clause) and charts (MIT). -->
     <lit.version>3.3.2</lit.version>
     <uplot.version>1.6.30</uplot.version>
   </properties>

@@ -14,7 +14,7 @@
       <exclusions><exclusion><groupId>javax.ws.rs</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-json</artifactId><version>${kafka.version}</version></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-transforms</artifactId><version>${kafka.version}</version></dependency>
-    <!-- For connectors that link to it; its REST server's libraries stay away. -->
+    <!-- For connectors that link against it. The libraries of its REST server are excluded. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <!-- For the login module that workers' JAAS files name. -->
@@ -23,7 +23,7 @@
     <!-- Parses the version ranges of connect-runtime's configuration classes. -->
     <dependency><groupId>org.apache.maven</groupId><artifactId>maven-artifact</artifactId><version>${maven.artifact.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <!-- Runtime scope in Kafka's POM, and so out of bnd's sight. -->
+    <!-- Kafka's POM gives these runtime scope, so bnd would not see them. -->
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId></dependency>
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>

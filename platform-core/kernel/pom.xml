@@ -10,7 +10,7 @@
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <!-- Private to the bundle. The second format of exposition (protobuf, 2 MB) and client-side percentiles are not used. -->
+    <!-- Private to the bundle. The protobuf exposition format (2 MB) and client-side percentiles are not used. -->
     <dependency>
       <groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version>
       <exclusions>
@@ -36,7 +36,7 @@
     <plugins>
       <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>
       <plugin>
-        <!-- Gives the integration test the jars of its bundles as properties. -->
+        <!-- Passes the paths of the bundle jars to the integration test as properties. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><goals><goal>properties</goal></goals></execution></executions>
       </plugin>

@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.millrace</groupId><artifactId>millrace-platform-core</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>millrace-remote</artifactId>
-  <name>Millrace on a Kafka cluster of others</name>
+  <name>Millrace on an external Kafka cluster</name>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-api</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-kafka-api</artifactId></dependency>

@@ -13,9 +13,9 @@
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.annotation.versioning</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <!-- The oracle: Kafka Streams itself, over the same records. -->
+    <!-- The test oracle: Kafka Streams itself, run on the same records. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${kafka.api.version}</version><scope>test</scope></dependency>
-    <!-- Runs in the tests' process with Kafka's classes of its own, as in the platform. -->
+    <!-- Runs in the test process with its own copy of Kafka's classes, as it does in a node. -->
     <dependency>
       <groupId>io.millrace</groupId><artifactId>millrace-broker</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></exclusion></exclusions>

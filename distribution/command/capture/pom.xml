@@ -4,11 +4,11 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.millrace</groupId><artifactId>millrace-distribution</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>millrace-capture</artifactId>
-  <name>Millrace changes of a database on the console</name>
+  <name>Millrace capture command: database changes in the terminal</name>
   <dependencies>
-    <!-- First, since it has classes that stand in for some of Debezium's. -->
+    <!-- Must come first, because it has classes that replace some of Debezium's. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-cdc</artifactId><scope>provided</scope></dependency>
-    <!-- Runs the capture without a broker. Of what it wants, Kafka's packages are in the distribution already, and its REST server is not needed. -->
+    <!-- Runs CDC without a broker. Its Kafka dependencies are already in the distribution, and its REST server is not needed. -->
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-embedded</artifactId><version>${debezium.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>${debezium.version}</version></dependency>
@@ -38,7 +38,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- A folder of its own in the distribution: loaded by the one command that needs it, never on the launcher's class path. -->
+        <!-- A separate directory in the distribution, loaded only by the command that needs it and never on the launcher's class path. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

@@ -9,7 +9,7 @@
     <mima.version>2.4.33</mima.version>
   </properties>
   <dependencies>
-    <!-- Maven's own resolver with the user's settings.xml (mirrors, proxies, credentials) around it. -->
+    <!-- Maven's own resolver, configured from the user's settings.xml (mirrors, proxies, credentials). -->
     <dependency><groupId>eu.maveniverse.maven.mima</groupId><artifactId>context</artifactId><version>${mima.version}</version></dependency>
     <dependency><groupId>eu.maveniverse.maven.mima.runtime</groupId><artifactId>standalone-static</artifactId><version>${mima.version}</version></dependency>
   </dependencies>
@@ -30,7 +30,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- A separate directory in the distribution, loaded by the one command that needs it, never on the launcher's class path. -->
+        <!-- A separate directory in the distribution, loaded only by the command that needs it and never on the launcher's class path. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

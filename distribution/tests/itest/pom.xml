@@ -13,16 +13,16 @@
     <!-- Only so that the distribution is assembled first. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-assembly</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-postgres</artifactId><scope>test</scope></dependency>
-    <!-- Its log store, without the process around it. -->
+    <!-- For using the broker's log store directly, without a node. -->
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-broker</artifactId><scope>test</scope></dependency>
-    <!-- Only so that its libraries are there: they run in a process of their own. -->
+    <!-- Only so that its libraries are available. They run in a separate process. -->
     <dependency>
       <groupId>io.millrace</groupId><artifactId>millrace-kafka-peer</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.wire.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>millrace-plugin-testkit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <!-- What the tests' own plugins are compiled against. -->
+    <!-- The API that the test plugins are compiled against. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.api.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.api.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
@@ -33,7 +33,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version><scope>test</scope></dependency>
-    <!-- With these the tests ask MariaDB and MySQL; nothing that is shipped has them. -->
+    <!-- The tests' drivers for MariaDB and MySQL. They are not shipped. -->
     <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>3.5.11</version><scope>test</scope></dependency>
     <dependency><groupId>com.mysql</groupId><artifactId>mysql-connector-j</artifactId><version>9.1.0</version><scope>test</scope></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
@@ -42,7 +42,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Unmodified Kafka Connect plugins to install, as their makers publish them. -->
+        <!-- Unmodified Kafka Connect plugins to install, as published by their vendors. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -70,7 +70,7 @@
                 <artifactItem><groupId>org.mongodb.kafka</groupId><artifactId>mongo-kafka-connect</artifactId><version>2.0.1</version>
                   <classifier>all</classifier></artifactItem>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-test-plugins</artifactId><version>${kafka.api.version}</version></artifactItem>
-                <!-- An Avro converter, with what it needs for Avro; it has the jars in a folder as people have them for their workers. -->
+                <!-- An Avro converter and its dependencies, as a directory of jars like those on a worker's plugin path. -->
                 <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-registry-utils-converter</artifactId><version>${apicurio.version}</version>
                   <outputDirectory>${project.build.directory}/plugins/apicurio-converter</outputDirectory></artifactItem>
                 <artifactItem><groupId>io.apicurio</groupId><artifactId>apicurio-registry-serdes-avro-serde</artifactId><version>${apicurio.version}</version>
@@ -103,7 +103,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Clients of years ago, which forked processes use. -->
+            <!-- Old Kafka clients, which run in forked processes. -->
             <id>clients</id>
             <phase>process-test-resources</phase>
             <goals><goal>copy</goal></goals>

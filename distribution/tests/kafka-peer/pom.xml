@@ -16,7 +16,7 @@
         <exclusion><groupId>org.apache.kafka</groupId><artifactId>log4j-appender</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <!-- A worker whose place the platform takes. -->
+    <!-- The Kafka Connect worker that Millrace replaces in tests. -->
     <dependency>
       <groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.api.version}</version>
     </dependency>

@@ -4,10 +4,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.millrace</groupId><artifactId>millrace-distribution</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>millrace-structure</artifactId>
-  <name>Millrace structure: tests that bundles, packages and pages are as docs/architecture.md says</name>
+  <name>Millrace structure: tests that bundles, packages and docs match docs/architecture.md</name>
   <dependencies>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version><scope>test</scope></dependency>
-    <!-- Only looked at, so what they need to run is left out. -->
+    <!-- These are only inspected, so their runtime dependencies are excluded. -->
     <dependency>
       <groupId>io.millrace</groupId><artifactId>millrace-api</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -49,7 +49,7 @@ final class DebianMachine implements AutoCloseable {
         while ((line = output.readLine()) != null && !line.equals("ready")) {
             startupOutput.append(line).append('\n');
         }
-        assumeTrue(line != null, () -> tested + " is not tested: a file system of its own is refused here:\n" + startupOutput);
+        assumeTrue(line != null, () -> tested + " is not tested: a private file system cannot be mounted here:\n" + startupOutput);
         DebianMachine started = new DebianMachine(process, machine.resolve("root"));
         // Packages take this directory as the sign that systemd is running.
         started.run("mv /usr/bin/systemctl /usr/bin/systemctl.real; mkdir -p /run/systemd/system");

@@ -1,6 +1,6 @@
 #!/bin/sh
-# In namespaces of its own: a machine that begins as this one is, and whose changes are in memory and gone with it. It has no network but its loopback.
-# Arguments: an empty folder, and a Java 25. It is there until the standard input ends.
+# Runs in private namespaces: a copy of this machine whose changes stay in memory. Its only network interface is loopback.
+# Arguments: an empty directory and a Java 25 home. The machine exists until standard input is closed.
 set -e
 mount -t tmpfs none "$1"
 mkdir "$1/changes" "$1/work" "$1/root"
@@ -12,10 +12,10 @@ mount -t tmpfs -o mode=1777 none tmp
 mount -t tmpfs -o mode=755 none run
 ip link set lo up
 
-# Images for containers forbid services by it.
+# Container images use this file to prevent services from starting.
 rm -f usr/sbin/policy-rc.d
 
-# Where Java is may be nobody else's to see, such as somebody's home.
+# The Java home may be unreadable for other users, for example inside a home directory.
 mkdir -p usr/lib/jvm/of-this-machine
 mount --bind "$2" usr/lib/jvm/of-this-machine
 mkdir -p tmp/java/DEBIAN

@@ -1,7 +1,7 @@
 #!/bin/sh
-# What readers of the pages type, by the name that it is called by: millrace, and Kafka's tools as they are in its own distribution.
+# The commands that the documentation's examples run, selected by the name of the link: millrace and Kafka's own tools.
 kafka() {
-    # The archive of classes that the first tool leaves halves the start of all others.
+    # The class data archive that the first tool creates halves the startup time of the others.
     exec "$JAVA" -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+AutoCreateSharedArchive -XX:SharedArchiveFile="$READER/kafka.jsa" -Xlog:disable \
         -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$KAFKA_LIBS/*" "$@"
 }
@@ -23,7 +23,7 @@ start=$1
 case " $* " in *" --background "*) start="$1 in the background" ;; esac
 case "$start $*" in
     "start in the background "*)
-        # Ports that nobody else here has, and settings that no other reader sees.
+        # Use free ports, and a configuration directory that no other test sees.
         case " $* " in
             *" --join "*) set -- "$@" --listen localhost:0 --http localhost:0 ;;
             *" --http "*) ;;
@@ -32,14 +32,14 @@ case "$start $*" in
         case " $* " in *" --etc "*) ;; *) mkdir -p etc && set -- "$@" --etc etc ;; esac
         exec "$millrace" "$@" ;;
     "start "*)
-        # A node that runs until Ctrl-C. Its settings are read first: all are fine if only the one is refused that nobody knows.
+        # A foreground node would run until Ctrl-C. Its settings are valid if only the added unknown setting is rejected.
         "$millrace" "$@" --set reader.ends=1 2>&1 | tee "$READER/refused"
         grep -q 'unknown configuration key reader.ends' "$READER/refused" && [ "$(grep -c . "$READER/refused")" = 1 ]
         exit ;;
     "secure "*) mkdir -p etc && exec "$millrace" "$@" --etc etc ;;
     *" --follow --count "*) exec "$millrace" "$@" ;;
     *" --follow" | *" --follow "* | *" capture postgresql:"*)
-        # It runs until Ctrl-C, which comes when there is something to see.
+        # This command runs until Ctrl-C, so stop it once it has printed enough lines.
         seen=$(mktemp "$READER/seen.XXXXXX")
         "$millrace" "$@" > "$seen" &
         until [ "$(grep -c . "$seen")" -ge "${LINES_TO_SEE:-1}" ]; do

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Does with a service what systemd would do, where no systemd runs: what packages ask for, and those lines of a unit that Millrace's has. What is a matter
-# of files alone, such as enabling a unit, the real systemctl does.
+# Emulates systemd where it does not run: the commands that packages use, and the directives in Millrace's unit.
+# Operations that only change files, such as enabling a unit, go to the real systemctl.
 set -e
 action=
 unit=
@@ -29,7 +29,7 @@ case $action in
         file=$(value EnvironmentFile)
         file=${file#-}
         : > "/run/$unit.log"
-        # shellcheck disable=SC2016,SC2046  # the inner shell's own; words
+        # shellcheck disable=SC2016,SC2046  # expanded by the inner shell; word splitting is intended
         setsid unshare --mount sh -ec '
             for folder in /usr /etc; do
                 mount --rbind $folder $folder
