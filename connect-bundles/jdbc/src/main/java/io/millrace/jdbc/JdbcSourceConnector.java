@@ -22,7 +22,7 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the rows of tables, or of a query, into topics, and goes on with those that are new. */
+/** Reads the rows of tables, or of a query, into topics, and keeps polling for new rows. */
 public final class JdbcSourceConnector extends SourceConnector {
 
     private static final Logger LOG = LoggerFactory.getLogger(JdbcSourceConnector.class);
@@ -31,7 +31,7 @@ public final class JdbcSourceConnector extends SourceConnector {
     private Map<String, String> properties = Map.of();
     private SourceConfig config;
     private TableSearch search;
-    /** What the tasks have been given; null before the first time. */
+    /** The tables assigned to each task; null before the first assignment. */
     private volatile List<String> divided;
     private volatile int tasks = 1;
 
@@ -45,7 +45,7 @@ public final class JdbcSourceConnector extends SourceConnector {
         }
     }
 
-    /** Looks for tables that have come or gone. */
+    /** Polls for created and dropped tables. */
     private void watch() {
         boolean away = false;
         try {
@@ -59,7 +59,7 @@ public final class JdbcSourceConnector extends SourceConnector {
                     away = false;
                 } catch (SQLException e) {
                     if (!away) {
-                        LOG.warn("connector {}: tables cannot be looked for now: {}", properties.get("name"), Reason.of(e));
+                        LOG.warn("connector {}: cannot list the tables, will retry: {}", properties.get("name"), Reason.of(e));
                     }
                     away = true;
                 }
@@ -74,7 +74,7 @@ public final class JdbcSourceConnector extends SourceConnector {
         return JdbcSourceTask.class;
     }
 
-    /** Each task has some of the tables. One without any tells why there are none, and waits. */
+    /** Divides the tables among the tasks. With no tables, a single task reports the reason and waits. */
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
         if (config.hasQuery()) {
@@ -85,7 +85,7 @@ public final class JdbcSourceConnector extends SourceConnector {
         try {
             found = search.find(maxTasks);
         } catch (SQLException e) {
-            LOG.warn("connector {}: tables cannot be looked for now: {}", properties.get("name"), Reason.of(e));
+            LOG.warn("connector {}: cannot list the tables, will retry: {}", properties.get("name"), Reason.of(e));
             found = List.of();
         }
         divided = found;
@@ -109,7 +109,7 @@ public final class JdbcSourceConnector extends SourceConnector {
         return SourceConfig.DEFINITION;
     }
 
-    /** Besides each option alone: what fits together, and whether the database has what they name. */
+    /** Validates each setting, their combination, and that the database has the tables and columns they name. */
     @Override
     public Config validate(Map<String, String> given) {
         Config config = super.validate(given);
@@ -147,7 +147,7 @@ public final class JdbcSourceConnector extends SourceConnector {
         return config.configValues().stream().anyMatch(value -> !value.errorMessages().isEmpty());
     }
 
-    /** The answer repeats every value, and an address may have a password. */
+    /** The validation response echoes every value, and the connection URL may contain a password. */
     private static void hideSecrets(Config config, String url, SourceConnections connections) {
         if (url != null && (url.indexOf('@') >= 0 || url.toLowerCase(Locale.ROOT).contains("password"))) {
             String shown = connections == null || hasErrors(config) ? null : connections.address();
@@ -159,13 +159,13 @@ public final class JdbcSourceConnector extends SourceConnector {
         config.configValues().stream().filter(value -> value.name().equals(name)).forEach(value -> value.addErrorMessage(message));
     }
 
-    /** A row is read once where its place in the order can be stored. With {@code bulk} a table may lack a primary key, and then begins anew. */
+    /** Exactly-once needs a storable row position. In {@code bulk} mode a table without a primary key starts over. */
     @Override
     public ExactlyOnceSupport exactlyOnceSupport(Map<String, String> given) {
         return "bulk".equalsIgnoreCase(given.get("mode")) ? ExactlyOnceSupport.UNSUPPORTED : ExactlyOnceSupport.SUPPORTED;
     }
 
-    /** Each poll is a whole page, with which the runtime may end a transaction. */
+    /** Each poll returns a whole page, after which the runtime may commit a transaction. */
     @Override
     public ConnectorTransactionBoundaries canDefineTransactionBoundaries(Map<String, String> given) {
         return ConnectorTransactionBoundaries.UNSUPPORTED;

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
-/** Reads some of the connector's tables. Each poll is a page of one of them, whose last position goes into the same transaction. */
+/** Reads some of the connector's tables. Each poll returns a page of one table, committed with its last position. */
 public final class JdbcSourceTask extends SourceTask {
 
     private Reading reading;
@@ -38,7 +38,7 @@ public final class JdbcSourceTask extends SourceTask {
         Database.deregisterDrivers();
     }
 
-    /** Millrace looks for this by its name: tables come by the million rows. */
+    /** Found by name by the Millrace runtime. Large batches pay off because tables have millions of rows. */
     public static int producerBatchSize() {
         return 128 * 1024;
     }
@@ -48,12 +48,12 @@ public final class JdbcSourceTask extends SourceTask {
         return Database.version();
     }
 
-    /** Millrace looks for this by its name, and calls it before the start. */
+    /** Found by name by the Millrace runtime, which calls it before the task starts. */
     public void usePlugins(Function<Predicate<ClassLoader>, ClassLoader> finder) {
         drivers = new DriverPlugins(finder);
     }
 
-    /** Millrace looks for this by its name: a row may be far larger than Kafka's default limit. */
+    /** Found by name by the Millrace runtime. A row may be far larger than Kafka's default limit. */
     public static int largestRecordBytes() {
         return 64 << 20;
     }

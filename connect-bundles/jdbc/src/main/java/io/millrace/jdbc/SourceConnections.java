@@ -13,7 +13,10 @@ import java.util.Map;
 /** Connections to the database that a source reads. */
 final class SourceConnections implements Connections {
 
-    /** Of the drivers of MySQL and MariaDB: a TINYINT(1) may be 2, a date may be 0000-00-00, and only what is sent in binary has all digits of a FLOAT. */
+    /**
+     * Properties for the MySQL and MariaDB drivers. A TINYINT(1) may be 2, a date may be 0000-00-00, and only the binary
+     * protocol sends all digits of a FLOAT.
+     */
     private static final Map<String, String> MYSQL = Map.of("connectTimeout", "5000", "socketTimeout", "300000", "tcpKeepAlive", "true",
             "tinyInt1isBit", "false", "useServerPrepStmts", "true", "yearIsDateType", "false", "zeroDateTimeBehavior", "CONVERT_TO_NULL");
 
@@ -49,7 +52,7 @@ final class SourceConnections implements Connections {
                 try (Statement settings = connection.createStatement()) {
                     settings.execute("SET SESSION time_zone = '+00:00'");
                 }
-                // Each look must see what has been committed until then.
+                // Each query must see everything committed before it.
                 connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             }
             connection.setAutoCommit(false);

@@ -7,15 +7,15 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
 
-/** The topics of the cluster that this connector runs beside. */
+/** Looks up topics on the cluster that this connector runs against. */
 final class Topics {
 
     private Topics() {}
 
     /**
-     * What tells a topic from a later one of the same name; outside of the platform nothing does.
+     * Returns an id that distinguishes the topic from a recreated one. Outside Millrace, returns the name.
      *
-     * @throws RetriableException if the broker cannot say it now: its name instead would count as another topic, whose records are all new
+     * @throws RetriableException if the id is unavailable; using the name instead would make all records look new
      */
     static String id(String topic) {
         Bundle bundle = FrameworkUtil.getBundle(Topics.class);
@@ -26,10 +26,10 @@ final class Topics {
         ServiceReference<Broker> reference = context == null ? null : context.getServiceReference(Broker.class);
         Broker broker = reference == null ? null : context.getService(reference);
         if (broker == null) {
-            throw new RetriableException("the broker is not ready to say which topic " + topic + " is");
+            throw new RetriableException("the broker is not ready to report the id of topic " + topic);
         }
         try {
-            return broker.topicId(topic).orElseThrow(() -> new RetriableException("topic " + topic + " is not there any more"));
+            return broker.topicId(topic).orElseThrow(() -> new RetriableException("topic " + topic + " no longer exists"));
         } finally {
             context.ungetService(reference);
         }

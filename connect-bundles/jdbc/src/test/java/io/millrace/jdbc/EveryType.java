@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 /** Tables {@code source} and {@code target} with a column for every type of the server and of some extensions, and rows in the first. */
 final class EveryType {
 
-    /** Columns that a table may have by their own: rows of system tables are none. */
+    /** The types that a user table's column can have. Excludes the row types of system tables. */
     private static final String TYPES = """
             SELECT format_type(t.oid, -1), coalesce(format_type(e.oid, -1), '') FROM pg_type t LEFT JOIN pg_type e ON e.typarray = t.oid
             LEFT JOIN pg_class row ON row.oid = coalesce(e.typrelid, t.typrelid)
@@ -44,7 +44,7 @@ final class EveryType {
         return tables;
     }
 
-    /** Of the columns {@code c0}, {@code c1} and so on. */
+    /** Returns the types of the columns {@code c0}, {@code c1} and so on. */
     List<String> types() {
         return types;
     }
@@ -58,14 +58,14 @@ final class EveryType {
         database.execute("INSERT INTO source SELECT id + " + CHANGED_LATER + columns(types, ", c%d") + " FROM source ORDER BY id");
     }
 
-    /** Leaves the first row, which has a value of each type, and lets no column be NULL. */
+    /** Keeps only the first row, which has a value of each type, and makes all columns NOT NULL. */
     void requireValues(boolean withDefaults) throws SQLException {
         database.execute("DELETE FROM source WHERE id > 0",
                 "ALTER TABLE source ALTER id SET NOT NULL" + columns(types, ", ALTER c%d SET NOT NULL" + (withDefaults ? "" : ", ALTER c%d DROP DEFAULT")));
         rows = 1;
     }
 
-    /** Literals by type, of those without a length first. Fails for a type that nobody thought of. */
+    /** Returns literals by type, types without a length first. Fails for a type that has no sample. */
     private Map<String, List<String>> samples() throws SQLException {
         Map<String, List<String>> samples = new LinkedHashMap<>();
         List<String> unknown = new ArrayList<>();
@@ -93,7 +93,7 @@ final class EveryType {
                 .collect(Collectors.joining(type.equals("box") ? ";" : ",", "", type.equals("box") ? ";NULL" : ",NULL"));
     }
 
-    /** With a default for each column, which must not take the place of NULL. */
+    /** Gives each column a default, which must not replace an explicit NULL. */
     private void createTables(Map<String, List<String>> samples) throws SQLException {
         StringBuilder columns = new StringBuilder("id int PRIMARY KEY");
         int number = 0;
@@ -106,7 +106,7 @@ final class EveryType {
         database.execute("CREATE TABLE source (" + columns + ")", "CREATE TABLE target (LIKE source INCLUDING ALL)");
     }
 
-    /** The first literals of all types make the first row, and so on; where there are none left is NULL. */
+    /** Row n has the nth literal of each type, or NULL if the type has no more. */
     private void insert(Map<String, List<String>> samples) throws SQLException {
         rows = samples.values().stream().mapToInt(List::size).max().orElseThrow() + 1;
         for (int row = 0; row < rows; row++) {
@@ -116,7 +116,7 @@ final class EveryType {
         }
     }
 
-    /** Where the server prints the two tables otherwise. */
+    /** Returns the values whose text differs between the two tables. */
     List<String> differences() throws SQLException {
         List<String> differences = new ArrayList<>();
         try (Connection connection = database.connect("postgres"); var statement = connection.createStatement(); var rows = statement.executeQuery(
@@ -126,7 +126,7 @@ final class EveryType {
                     String sent = rows.getString(2 + 2 * i);
                     String written = rows.getString(3 + 2 * i);
                     if (!Objects.equals(sent, written)) {
-                        differences.add(types.get(i) + (rows.getInt(1) < CHANGED_LATER ? " of the snapshot: " : " of the log: ") + sent + " became " + written);
+                        differences.add(types.get(i) + (rows.getInt(1) < CHANGED_LATER ? " from the snapshot: " : " from the WAL: ") + sent + " became " + written);
                     }
                 }
             }

@@ -21,7 +21,7 @@ class JdbcSourceIT {
     @ParameterizedTest
     @CsvSource({"incrementing, true", "incrementing, false", "timestamp, true", "timestamp, false", "timestamp+incrementing, true", "timestamp+incrementing, false"})
     void aTableIsGoneOnWithWhereItWasLeft(String mode, boolean key) throws Exception {
-        // Many rows of the same time, as one statement makes them.
+        // Many rows with the same timestamp, as a single statement produces them.
         database.execute("CREATE TABLE orders (id int NOT NULL" + (key ? " PRIMARY KEY" : "") + ", at timestamptz NOT NULL)",
                 "INSERT INTO orders SELECT id, '2026-01-01'::timestamptz + id / 25 * interval '1 s' FROM generate_series(1, 100) id");
         try (SourceFixture source = new SourceFixture(database, "mode", mode, "timestamp.column.name", "at", "incrementing.column.name", "id", "batch.max.rows", "10")) {
@@ -68,7 +68,7 @@ class JdbcSourceIT {
     @Test
     void tablesAreDividedAndNewOnesAreFound() throws Exception {
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "table.include.list", "public[.]shop_.*", "topic.prefix", "db-")) {
-            assertThat(source.awaitRefusal()).contains("there is no table yet").contains("table.include.list=public[.]shop_.*");
+            assertThat(source.awaitRefusal()).contains("no readable table exists yet").contains("table.include.list=public[.]shop_.*");
             for (String table : List.of("shop_a", "shop_b", "shop_c", "other")) {
                 database.execute("CREATE TABLE " + table + " (id serial PRIMARY KEY)", "INSERT INTO " + table + " DEFAULT VALUES");
             }
@@ -95,7 +95,7 @@ class JdbcSourceIT {
             database.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'millrace-jdbc-source' AND datname = current_database()");
             database.execute("INSERT INTO orders DEFAULT VALUES");
             assertThat(source.values(1, "id")).containsExactly(2);
-            assertThat(source.refusals()).anyMatch(refusal -> refusal.contains("public.orders") && refusal.contains("cannot be read now"));
+            assertThat(source.refusals()).anyMatch(refusal -> refusal.contains("public.orders") && refusal.contains("cannot be read, will retry"));
         }
     }
 
@@ -120,7 +120,7 @@ class JdbcSourceIT {
         }
     }
 
-    /** The position is kept while the column that has it becomes a wider one. */
+    /** The position is kept when its column is widened. */
     @Test
     void aColumnThatGetsAnotherTypeIsGoneOnWith() throws Exception {
         database.execute("CREATE TABLE orders (id int PRIMARY KEY)", "INSERT INTO orders VALUES (1)");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A database that the source knows nothing of, read with what SQL and JDBC have in common. */
+/** Reads a database that has no dedicated dialect, using only standard SQL and JDBC. */
 class OtherDatabasesTest {
 
     private static final Map<String, String> DATABASE = Map.of("connection.url", "jdbc:h2:mem:shop", "connection.user", "sa");
@@ -27,7 +27,7 @@ class OtherDatabasesTest {
 
     @BeforeEach
     void open() throws SQLException {
-        // The database is there as long as somebody is connected.
+        // The in-memory database exists as long as a connection is open.
         connection = new org.h2.Driver().connect("jdbc:h2:mem:shop;user=sa", new java.util.Properties());
         execute("DROP ALL OBJECTS");
     }
@@ -63,7 +63,7 @@ class OtherDatabasesTest {
         }
     }
 
-    /** Numbers with gaps of all sizes, so that ranges are empty, too small and too large. */
+    /** The ids have gaps of all sizes, so that some ranges are empty, some too small and some too large. */
     @Test
     void aLargeTableComesInOrderThoughItsRangesAreReadSideBySide() throws Exception {
         execute("CREATE TABLE orders (id bigint PRIMARY KEY, at timestamp(6) NOT NULL)",

@@ -42,8 +42,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The sink on databases that take no arrays, each in its own dialect. {@code -Dmillrace.jdbc.target=jdbc:mariadb://...} adds a server's database that has nothing in it;
- * its driver must be on the class path.
+ * Tests the sink on databases without array parameters, each in its own dialect.
+ * {@code -Dmillrace.jdbc.target=jdbc:mariadb://...} adds an empty database on a server; its driver must be on the class
+ * path.
  */
 @ParameterizedClass
 @MethodSource("addresses")
@@ -147,7 +148,7 @@ class OtherTargetsTest {
         assertThat(rows("SELECT count(*), count(DISTINCT n) FROM orders")).containsExactly("4011|4011");
     }
 
-    /** The database refuses it while the next batch is read already. */
+    /** The database rejects the record while the next batch is already being converted. */
     @Test
     void aRecordThatIsRefusedAmongManyIsReportedAndTheOthersAreWritten() throws SQLException {
         execute("CREATE TABLE orders (id bigint PRIMARY KEY, name varchar(20))");

@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 import org.junit.jupiter.api.Test;
 
-/** What forms offer to choose from. */
+/** The values that forms offer for enumerated settings. */
 class RecommendedValuesTest {
 
     private static ConfigValue validated(ConfigDef definition, String option, String value) {

@@ -15,7 +15,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
-/** A JDBC source over one database: the test plays the Connect runtime, and may kill the tasks and start them from their last offsets. */
+/** Runs a JDBC source in place of the Connect runtime, and can restart its tasks from their last offsets. */
 final class SourceFixture implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -28,12 +28,12 @@ final class SourceFixture implements AutoCloseable {
     private volatile boolean reconfigured;
     private int mostRecords;
 
-    /** @param more options, name and value in turn */
+    /** @param more additional settings, as alternating names and values */
     SourceFixture(SinkFixture database, String... more) {
         this(database.properties(), more);
     }
 
-    /** @param database with its address and login */
+    /** @param database the connection URL and credentials */
     SourceFixture(Map<String, String> database, String... more) {
         properties = new HashMap<>(Map.of("name", "source", "topic.prefix", "", "poll.interval.ms", "20", "table.poll.interval.ms", "100"));
         properties.putAll(database);
@@ -43,7 +43,7 @@ final class SourceFixture implements AutoCloseable {
         start();
     }
 
-    /** With the offsets that the last records had. */
+    /** Starts from the offsets of the last polled records. */
     void start() {
         connector = new JdbcSourceConnector();
         connector.initialize(SourceConnectorContext.class.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SourceConnectorContext.class},
@@ -71,12 +71,12 @@ final class SourceFixture implements AutoCloseable {
         return tasks.size();
     }
 
-    /** What the tasks said instead of giving records. */
+    /** Returns the messages of the retriable errors that polls threw. */
     List<String> refusals() {
         return refusals;
     }
 
-    /** How many records a task gave at once. */
+    /** Returns the size of the largest poll. */
     int mostRecords() {
         return mostRecords;
     }
@@ -105,7 +105,7 @@ final class SourceFixture implements AutoCloseable {
         return records;
     }
 
-    /** The next records; fails if there are others in the same poll. */
+    /** Returns the next records; fails if the last poll returned more. */
     List<SourceRecord> records(int count) throws InterruptedException {
         List<SourceRecord> records = new ArrayList<>();
         await(count + " records", () -> {
@@ -116,7 +116,7 @@ final class SourceFixture implements AutoCloseable {
         return records;
     }
 
-    /** One column of the next records, though the source is started again after each poll. */
+    /** Returns one column of the next records, restarting the source after each poll. */
     List<Object> valuesWithRestarts(int count, String column) throws InterruptedException {
         List<Object> values = new ArrayList<>();
         await("rows in spite of restarts", () -> {
@@ -128,14 +128,14 @@ final class SourceFixture implements AutoCloseable {
         return values;
     }
 
-    /** Reads on until a column has this value. */
+    /** Polls until the column has this value. */
     void awaitValue(String column, Object value) throws InterruptedException {
         await(column + "=" + value, () -> values(poll(), column).contains(value));
     }
 
-    /** What the first poll that gives no records says. */
+    /** Polls until a poll returns no records and has failed, and returns the first error message. */
     String awaitRefusal() throws InterruptedException {
-        await("a refusal", () -> poll().isEmpty() && !refusals.isEmpty());
+        await("a retriable error", () -> poll().isEmpty() && !refusals.isEmpty());
         return refusals.getFirst();
     }
 
@@ -147,7 +147,7 @@ final class SourceFixture implements AutoCloseable {
     private void await(String what, Attempt attempt) throws InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!attempt.succeeds()) {
-            assertThat(System.nanoTime()).as("%s came in %s; refusals: %s", what, PATIENCE, refusals).isLessThan(end);
+            assertThat(System.nanoTime()).as("%s within %s; errors: %s", what, PATIENCE, refusals).isLessThan(end);
         }
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rows that are committed in another order than that of their numbers and times. */
+/** Rows that commit in a different order than their ids and timestamps. */
 class SourceOrderIT {
 
     private static final int ENOUGH_POLLS = 20;
@@ -34,7 +34,7 @@ class SourceOrderIT {
             run(slow, settled("first"));
             database.execute(settled("second"));
             assertThat(seen(source)).isEmpty();
-            // Whoever begins later is not waited for.
+            // A transaction that starts later is not waited for.
             run(other, settled("open"));
             slow.commit();
             assertThat(source.values(2, "what")).containsExactly("first", "second");
@@ -43,7 +43,7 @@ class SourceOrderIT {
         }
     }
 
-    /** The usual way, beside this one: it asks for what is behind the highest row that it has seen. */
+    /** Compares with the usual approach, which queries for rows after the highest id seen. */
     @Test
     void aLongTransactionLosesARowForWhoRemembersTheHighestOnly() throws Exception {
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing"); Connection slow = begin()) {
@@ -126,7 +126,7 @@ class SourceOrderIT {
         }
     }
 
-    /** A row whose time is over already, so that the source looks at once who else is writing. */
+    /** Inserts a row with a past timestamp, so that the source checks for open writers immediately. */
     private static String settled(String what) {
         return "INSERT INTO orders (at, what) VALUES (now() - interval '1 minute', '" + what + "')";
     }
@@ -145,7 +145,7 @@ class SourceOrderIT {
         }
     }
 
-    /** What comes while the source has looked often enough. */
+    /** Returns the records from enough polls for any readable row to appear. */
     private static List<SourceRecord> seen(SourceFixture source) throws InterruptedException {
         List<SourceRecord> seen = new ArrayList<>();
         for (int i = 0; i < ENOUGH_POLLS; i++) {

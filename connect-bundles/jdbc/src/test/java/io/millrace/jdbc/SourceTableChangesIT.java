@@ -11,7 +11,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What the sink does when a captured table is truncated or altered, or has values that the target's column cannot hold. */
+/** Tests the sink when a captured table is truncated or altered, or has values that the target cannot hold. */
 class SourceTableChangesIT {
 
     @RegisterExtension

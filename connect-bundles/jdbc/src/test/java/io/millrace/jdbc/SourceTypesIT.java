@@ -16,17 +16,17 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A column of whatever type is the same in the records of this source as in those of the capture, and gets back into a table as it was. */
+/** Every column type yields the same records as from the CDC connector, and survives a round trip through the sink. */
 class SourceTypesIT {
 
-    /** The capture's lists of these lack something, for which it adds the server's text. */
+    /** The CDC connector's lists of these types are lossy, so it adds the server's text. */
     private static final Set<String> LOSSY = Set.of("numeric[]", "numeric(10,2)[]", "date[]", "time without time zone[]", "time with time zone[]",
             "timestamp without time zone[]", "timestamp with time zone[]", "timestamp(0) without time zone[]", "ltree[]");
 
-    /** The capture's driver writes their numbers as 1.0, the server as 1. */
+    /** The CDC connector's driver prints their numbers as 1.0, the server as 1. */
     private static final Set<String> GEOMETRY = Set.of("box", "circle", "line", "lseg", "path", "polygon");
 
-    /** The order in an {@code hstore} is nobody's, and the capture has its own. */
+    /** An {@code hstore} is unordered, and the CDC connector uses its own order. */
     private static final String HSTORE = "hstore";
 
     @RegisterExtension
@@ -38,7 +38,7 @@ class SourceTypesIT {
         List<SourceRecord> captured;
         try (CaptureFixture capture = new CaptureFixture(database.url(), "public.source")) {
             capture.rows(table.rows());
-            // From the server's log, since the driver prints some types of a snapshot in its own way.
+            // Compare rows from the WAL, because the driver formats some types differently in a snapshot.
             table.copyRows();
             captured = capture.rows(table.rows());
         }
@@ -76,7 +76,7 @@ class SourceTypesIT {
         }
     }
 
-    /** Without defaults, which only the capture has. */
+    /** Omits defaults, which only the CDC connector provides. */
     private static String shown(Schema schema) {
         Map<String, String> parameters = schema.parameters();
         StringBuilder text = new StringBuilder(schema.type() + " " + schema.name() + " " + schema.version() + " " + parameters + (schema.isOptional() ? " optional" : ""));

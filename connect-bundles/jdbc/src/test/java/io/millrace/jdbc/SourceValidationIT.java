@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is wrong is said before anything starts, beside the option that it is about, with what to do. */
+/** Validation reports each mistake before anything starts, on the setting concerned and with the fix. */
 class SourceValidationIT {
 
     @RegisterExtension
@@ -31,21 +31,21 @@ class SourceValidationIT {
     @CsvSource(delimiter = '|', textBlock = """
             mode=newest | mode | bulk, incrementing, timestamp or timestamp+incrementing
             incrementing.column.name=nr | incrementing.column.name | table public.orders has no column nr ~ it has id, note, changed, at
-            incrementing.column.name=note | incrementing.column.name | column note of table public.orders is of type text ~ numbers
+            incrementing.column.name=note | incrementing.column.name | column note of table public.orders is of type text ~ numeric
             mode=timestamp | timestamp.column.name | needs the column with the time
-            mode=timestamp, timestamp.column.name=id | timestamp.column.name | column id of table public.orders is of type int4 ~ date and time
+            mode=timestamp, timestamp.column.name=id | timestamp.column.name | column id of table public.orders is of type int4 ~ date or timestamp
             mode=timestamp, timestamp.column.name=changed | mode | column changed of table public.orders may be NULL ~ SET NOT NULL
-            table.whitelist=ordrs | table.whitelist | there is no table ordrs ~ there is public.codes, public.orders, public.pairs, public.quick, public.slow; ~ correct the name
+            table.whitelist=ordrs | table.whitelist | cannot find table ordrs ~ available tables: public.codes, public.orders, public.pairs, public.quick, public.slow; ~ correct the name
             table.whitelist=codes | incrementing.column.name | column code of table public.codes is of type uuid
-            table.whitelist=pairs | incrementing.column.name | table public.pairs has no primary key of one column
-            table.whitelist=quick | mode | take 20 numbers of quick_id_seq ~ ALTER SEQUENCE quick_id_seq CACHE 1
-            table.whitelist=slow | mode | take 50 numbers of blocks ~ ALTER SEQUENCE blocks CACHE 1
-            table.include.list=pub( | table.include.list | no regular expression
+            table.whitelist=pairs | incrementing.column.name | table public.pairs has no single-column primary key
+            table.whitelist=quick | mode | caches 20 values of sequence quick_id_seq ~ ALTER SEQUENCE quick_id_seq CACHE 1
+            table.whitelist=slow | mode | caches 50 values of sequence blocks ~ ALTER SEQUENCE blocks CACHE 1
+            table.include.list=pub( | table.include.list | invalid regular expression
             table.whitelist=, query=SELEC 1, incrementing.column.name=id | query | syntax error
-            table.whitelist=, query=SELECT 1 id | incrementing.column.name | with a query needs the column
-            query=SELECT 1 id, incrementing.column.name=id | table.whitelist | leave out table.whitelist or query
+            table.whitelist=, query=SELECT 1 id | incrementing.column.name | with a query needs the name of the incrementing column
+            query=SELECT 1 id, incrementing.column.name=id | table.whitelist | remove table.whitelist or query
             connection.user=nobody | connection.url | as nobody ~ role "nobody" does not exist; correct connection.user
-            connection.url=jdbc:nosuch://user:secret@127.0.0.1/db | connection.url | there is no driver for jdbc:nosuch://127.0.0.1/db ~ plugin install
+            connection.url=jdbc:nosuch://user:secret@127.0.0.1/db | connection.url | no JDBC driver found for jdbc:nosuch://127.0.0.1/db ~ plugin install
             connection.url=jdbc:postgresql//host | connection.url | jdbc:postgresql://host:port/database
             db.timezone=Berlin | db.timezone | Europe/Berlin
             """)
@@ -60,7 +60,7 @@ class SourceValidationIT {
         assertThat(errors()).isEmpty();
         assertThat(errors("mode=timestamp+incrementing", "timestamp.column.name=changed,at")).isEmpty();
         assertThat(errors("table.whitelist=", "query=SELECT id, note FROM orders WHERE note <> '';", "incrementing.column.name=ID")).isEmpty();
-        // What a pattern takes in besides may be of another kind.
+        // A pattern may also match unsuitable tables.
         assertThat(errors("table.whitelist=")).isEmpty();
     }
 

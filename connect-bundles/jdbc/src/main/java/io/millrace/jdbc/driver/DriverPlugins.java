@@ -12,10 +12,10 @@ import java.util.function.Predicate;
  */
 public record DriverPlugins(Function<Predicate<ClassLoader>, ClassLoader> finder) {
 
-    /** Outside of a task: the driver is looked for among all bundles. */
+    /** For use outside a task: searches all bundles for the driver. */
     public static final DriverPlugins NONE = new DriverPlugins(_ -> null);
 
-    /** @param shown the URL without secrets */
+    /** @param redactedUrl the URL without secrets */
     Driver driver(String url, String shown) throws SQLException {
         ClassLoader plugin = finder.apply(loader -> Drivers.in(loader, url) != null);
         return plugin == null ? Drivers.forUrl(url, shown) : Drivers.in(plugin, url);

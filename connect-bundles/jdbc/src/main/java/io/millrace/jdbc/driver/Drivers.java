@@ -11,7 +11,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.wiring.BundleWiring;
 
-/** Finds drivers in other plugins. {@link java.sql.DriverManager} hides them, since their classes are not this bundle's. */
+/** Finds drivers in other plugins. {@link java.sql.DriverManager} hides them because of their class loaders. */
 final class Drivers {
 
     private static final String SERVICE = "META-INF/services/java.sql.Driver";
@@ -19,8 +19,8 @@ final class Drivers {
     private Drivers() {}
 
     /**
-     * @param shown the address without secrets
-     * @throws SQLException naming the mend if nobody knows such addresses
+     * @param redactedUrl the URL without secrets
+     * @throws SQLException if no driver accepts the URL; the message includes the fix
      */
     static Driver forUrl(String url, String shown) throws SQLException {
         for (ClassLoader loader : loaders()) {
@@ -29,7 +29,7 @@ final class Drivers {
                 return driver;
             }
         }
-        throw new SQLException("there is no driver for " + shown + MissingDriver.mend(url));
+        throw new SQLException("no JDBC driver found for " + shown + MissingDriver.mend(url));
     }
 
     private static List<ClassLoader> loaders() {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 
-/** A database as the options name it: PostgreSQL is reached with the bundle's own driver, others with one that is installed as a plugin. */
+/** A configured database. PostgreSQL uses the bundled driver; other databases need a driver installed as a plugin. */
 public final class Endpoint {
 
     private static final Pattern POSTGRES = Pattern.compile("(jdbc:)?postgres.*");
@@ -17,7 +17,7 @@ public final class Endpoint {
     private final String user;
     private final String password;
 
-    /** @param option the setting that has the address, for messages */
+    /** @param setting the name of the URL setting, for error messages */
     public Endpoint(String option, String url, String user, String password) {
         this.option = option;
         this.url = url.strip();
@@ -30,29 +30,29 @@ public final class Endpoint {
     }
 
     /**
-     * The address as it may be shown, without login and parameters.
+     * Returns the URL without credentials and parameters, safe to display.
      *
-     * @throws org.apache.kafka.common.config.ConfigException if it is none; it does not repeat it
+     * @throws org.apache.kafka.common.config.ConfigException if the URL is invalid; the message omits the URL
      */
     public String address() {
         return isPostgres() ? postgres().url() : ShownUrl.of(url);
     }
 
     /**
-     * Whether it can be an address at all.
+     * Returns whether the URL is well-formed.
      *
-     * @throws org.apache.kafka.common.config.ConfigException if it is a wrong one of PostgreSQL; it does not repeat it
+     * @throws org.apache.kafka.common.config.ConfigException for an invalid PostgreSQL URL; the message omits the URL
      */
     public boolean isReadable() {
         return isPostgres() ? !address().isEmpty() : url.matches("(?s)jdbc:[a-z0-9_-]+:.+");
     }
 
-    /** Whom the database is to take this for; empty if nobody says. */
+    /** Returns the database user, or an empty string if none is configured. */
     public String user() {
         return isPostgres() ? postgres().login().getProperty("user", user) : user;
     }
 
-    /** Whether somebody who reads the address as it was given learns a secret. */
+    /** Returns whether the configured URL contains a secret. */
     public boolean hasSecret() {
         return isPostgres() ? postgres().hasSecret() : SECRET.matcher(url).find();
     }
@@ -62,14 +62,14 @@ public final class Endpoint {
     }
 
     /**
-     * @param defaults the driver's parameters, unless the address has them
-     * @throws SQLException also if there is no driver, naming the one that is missing
+     * @param defaults driver properties that apply unless the URL sets them
+     * @throws SQLException also if the driver is missing; the message names it
      */
     public Connection connect(Map<String, String> defaults) throws SQLException {
         return connect(defaults, DriverPlugins.NONE);
     }
 
-    /** The same for a task. */
+    /** Connects on behalf of a task, preferring a driver from the plugins offered to it. */
     public Connection connect(Map<String, String> defaults, DriverPlugins plugins) throws SQLException {
         Properties properties = new Properties();
         if (!user.isEmpty()) {
@@ -91,7 +91,7 @@ public final class Endpoint {
         return plugins.driver(url, address()).connect(url, properties);
     }
 
-    /** Whether the address begins with one of these, behind {@code jdbc:}. */
+    /** Returns whether the URL's subprotocol, which follows {@code jdbc:}, is one of these. */
     public boolean isOf(String... products) {
         for (String product : products) {
             if (url.startsWith("jdbc:" + product + ":")) {

@@ -2,10 +2,10 @@ package io.millrace.jdbc.driver;
 
 import java.util.Map;
 
-/** Says which driver an address needs, and how it gets here. */
+/** Explains which driver a URL needs and how to install it. */
 final class MissingDriver {
 
-    /** Where Maven's repositories have the drivers, by what stands behind {@code jdbc:}. */
+    /** The drivers' Maven coordinates, by JDBC subprotocol. */
     private static final Map<String, String> DRIVERS = Map.ofEntries(
             Map.entry("mariadb", "org.mariadb.jdbc:mariadb-java-client:3.5.11"),
             Map.entry("mysql", "com.mysql:mysql-connector-j:9.4.0"),
@@ -19,13 +19,13 @@ final class MissingDriver {
 
     private MissingDriver() {}
 
-    /** @return the rest of a sentence */
+    /** @return the fix, to be appended to an error message */
     static String mend(String url) {
         String[] parts = url.split(":", 3);
         if (parts.length < 3 || !parts[0].equals("jdbc")) {
-            return "; an address is like jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db";
+            return "; a connection URL has the form jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db";
         }
         return "; install it: millrace plugin install mvn:" + DRIVERS.getOrDefault(parts[1], "GROUP:ARTIFACT:VERSION")
-                + ", or put its jar into the folder plugins of Millrace and start again";
+                + ", or put its jar into Millrace's plugins directory and restart";
     }
 }

@@ -3,12 +3,12 @@ package io.millrace.jdbc.driver;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reduces a JDBC URL of any driver to what says where the database is. Where in doubt, it leaves more out. */
+/** Reduces a JDBC URL of any driver to the database's location. When in doubt, it removes more. */
 final class ShownUrl {
 
     private static final Pattern SCHEME =
             Pattern.compile("jdbc:(?:oracle:\\w+:|(?:[\\w-]+:){1,4}//|[\\w-]+:)|[\\w-]+://");
-    /** Oracle's passwords may be quoted, and then have any character. */
+    /** Oracle passwords may be quoted and can then contain any character. */
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"");
     /** Drivers begin their properties with any of these. */
     private static final Pattern PROPERTY = Pattern.compile("(?:^|[?;:,/(&])\\s*[\\w.-]+\\s*=");

@@ -1,2 +1,2 @@
-/** How databases are reached: addresses, and drivers from other plugins. */
+/** Database connectivity: connection URLs, and drivers from other plugins. */
 package io.millrace.jdbc.driver;

@@ -3,12 +3,12 @@ package io.millrace.jdbc.form;
 import java.util.ArrayList;
 import java.util.List;
 
-/** PostgreSQL's notation of arrays, and that of {@code hstore}. */
+/** Parses PostgreSQL's text format for arrays and {@code hstore}. */
 final class ArrayText {
 
     private ArrayText() {}
 
-    /** @return the elements, null for NULL; null if the array has more than one dimension or begins elsewhere than at 1, which a list cannot say */
+    /** @return the elements, null for NULL; null if a list cannot represent the array (nested, or not 1-based) */
     static List<String> elements(String text) {
         if (text.startsWith("{{") || text.startsWith("[")) {
             return null;
@@ -38,7 +38,7 @@ final class ArrayText {
         return elements;
     }
 
-    /** An {@code hstore} as JSON: both quote and escape alike, but JSON wants control characters escaped, too. */
+    /** Converts an {@code hstore} to JSON. Both quote and escape alike, but JSON also escapes control characters. */
     static String json(String hstore) {
         StringBuilder json = new StringBuilder("{");
         boolean quoted = false;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.config.ConfigDef.Width;
 
-/** Values of an option that has no others: forms offer them ({@code recommended_values}). */
+/** Recommends the values of an enumerated setting, so that forms can offer them ({@code recommended_values}). */
 public final class Choice implements ConfigDef.Recommender {
 
     private final List<Object> values;
@@ -19,12 +19,12 @@ public final class Choice implements ConfigDef.Recommender {
         this.values = List.copyOf(values);
     }
 
-    /** An option that takes one of these values, written as here. */
+    /** Defines a setting that accepts exactly one of these values. */
     public static ConfigKey option(String name, Object defaultValue, List<String> values, Importance importance, String documentation) {
         return option(name, defaultValue, values, ValidString.in(values.toArray(String[]::new)), importance, documentation);
     }
 
-    /** @param validator for an option that takes its values in other spellings, too */
+    /** @param validator for a setting that also accepts other spellings of its values */
     public static ConfigKey option(String name, Object defaultValue, List<String> values, Validator validator, Importance importance, String documentation) {
         return new ConfigKey(name, Type.STRING, defaultValue, validator, importance, documentation, null, -1, Width.NONE, name, List.of(), new Choice(values), false);
     }

@@ -4,20 +4,20 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.apache.kafka.connect.data.Schema;
 
-/** One column of a result in records. */
+/** Maps one result set column to a record field. */
 public record ColumnForm(String name, Schema schema, Value value) {
 
     /** Reads the column's value from a row. */
     public interface Value {
 
-        /** @return as the schema has it, null for NULL, or an {@link Exact} where the schema has no room for all of it */
+        /** @return the value for the schema, null for NULL, or an {@link Exact} if the schema cannot represent it */
         Object read(ResultSet row, int column) throws SQLException;
     }
 
     /**
-     * A value that its schema cannot say.
+     * A value that its schema cannot represent exactly.
      *
-     * @param nearest what the schema can say of it; null if that is nothing
+     * @param nearest the closest value that the schema can represent; null if there is none
      * @param text    as the database prints it, for the record's header
      */
     record Exact(Object nearest, String text) {}

@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Dates and times as PostgreSQL prints them with {@code DateStyle=ISO} and {@code TimeZone=UTC}, in the forms that Debezium documents. */
+/** Converts PostgreSQL dates and times ({@code DateStyle=ISO}, {@code TimeZone=UTC}) to Debezium's representations. */
 final class Moments {
 
     private static final long MICROS_OF_A_DAY = 86_400_000_000L;
     private static final String INFINITY = "infinity";
     private static final String MINUS_INFINITY = "-infinity";
-    /** What the capture has for infinity: microseconds, and days. */
+    /** The CDC connector's values for infinity, in microseconds and in days. */
     private static final long FOREVER = 9_223_372_036_825_200_000L;
     private static final long SINCE_EVER = -9_223_372_036_832_400_000L;
     private static final int FOREVER_DAY = -2_147_472_692;
@@ -39,7 +39,7 @@ final class Moments {
         };
     }
 
-    /** @return microseconds since midnight, which may be the next one */
+    /** @return microseconds since midnight, up to and including 24:00:00 */
     static long timeOfDay(String text) {
         long seconds = Integer.parseInt(text, 0, 2, 10) * 3600L + Integer.parseInt(text, 3, 5, 10) * 60L + Integer.parseInt(text, 6, 8, 10);
         long micros = 0;
@@ -61,7 +61,7 @@ final class Moments {
         };
     }
 
-    /** Between the date and the zone or era. */
+    /** Returns the part between the date and the zone or era. */
     private static String timeIn(String text) {
         int begin = text.indexOf(' ') + 1;
         int end = begin;
@@ -71,7 +71,7 @@ final class Moments {
         return text.substring(begin, end);
     }
 
-    /** @param digits of the fraction of a second that the column has */
+    /** @param digits the column's number of fractional second digits */
     static String zoned(String text, int digits) {
         long micros = timestamp(text);
         if (micros == FOREVER || micros == SINCE_EVER) {
@@ -83,7 +83,7 @@ final class Moments {
         return date + "T" + time + (digits == 0 ? "" : "." + fraction) + "Z";
     }
 
-    /** A time of day with its zone, as the same time in UTC. */
+    /** Converts a time of day with a zone to UTC. */
     static String zonedTime(String text) {
         int zone = Math.max(text.indexOf('+'), text.indexOf('-'));
         int[] parts = new int[3];
@@ -96,7 +96,7 @@ final class Moments {
         return DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(utc * 1000)) + "Z";
     }
 
-    /** In the notation of ISO 8601, with all parts. */
+    /** Converts an interval to ISO 8601 notation, with all components. */
     static String interval(String text) {
         Matcher parts = INTERVAL.matcher(text);
         if (!parts.matches()) {

@@ -7,7 +7,7 @@ import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
-/** What stands in a column that refuses null while the header has the value, since the column's schema has no room for it. */
+/** A placeholder for a required field whose schema cannot represent the value. The header carries the real value. */
 final class Nothing {
 
     private Nothing() {}

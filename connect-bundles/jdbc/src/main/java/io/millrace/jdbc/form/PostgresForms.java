@@ -11,17 +11,17 @@ import org.apache.kafka.connect.data.Schema;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TypeInfo;
 
-/** The columns of a PostgreSQL result. The connection must send texts, with ISO dates, UTC and {@code lc_monetary=C}. */
+/** Maps PostgreSQL result columns. The connection must use text format, ISO dates, UTC and {@code lc_monetary=C}. */
 public final class PostgresForms {
 
-    /** What the driver calls numbers with a sequence. */
+    /** The driver's type names for integer columns that are backed by a sequence. */
     private static final Map<String, String> SERIAL = Map.of("smallserial", "int2", "serial", "int4", "bigserial", "int8");
 
     private PostgresForms() {}
 
     /**
-     * @param count how many of the result's columns
-     * @param texts names of those that are to come as texts whatever their type
+     * @param count       the number of result columns to map
+     * @param textColumns the columns to read as strings regardless of their type
      */
     public static List<ColumnForm> of(Connection connection, ResultSetMetaData result, int count, Set<String> texts) throws SQLException {
         TypeInfo known = connection.unwrap(BaseConnection.class).getTypeInfo();

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A type as PostgreSQL's catalogue has it.
+ * A type from PostgreSQL's catalog.
  *
- * @param labels  of an enum; empty for all others
- * @param element of an array; null for all others
+ * @param labels  the labels of an enum; otherwise empty
+ * @param element the element type of an array; otherwise null
  */
 record PostgresType(String name, List<String> labels, PostgresType element) {
 
@@ -23,7 +23,7 @@ record PostgresType(String name, List<String> labels, PostgresType element) {
                 e.typname, ARRAY(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = e.oid ORDER BY enumsortorder), e.typtype = 'd'
             FROM pg_type t LEFT JOIN pg_type e ON e.typarray = t.oid WHERE t.oid = ANY(?)""";
 
-    /** Elements of domains are nothing that a list could tell. */
+    /** The element type of an array of a domain. Such arrays are not mapped to lists. */
     private static final PostgresType DOMAIN = new PostgresType("", List.of(), null);
 
     static Map<Integer, PostgresType> byNumber(Connection connection, Collection<Integer> numbers) throws SQLException {

@@ -22,8 +22,8 @@ import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.header.Headers;
 
 /**
- * Makes records of rows. What a value does not say by itself is in two headers, as with the capture: {@value #TYPES} has what JSON without a schema leaves out,
- * {@value #VALUES} the database's text of values for which the column's schema has no room.
+ * Converts rows to records. Like the CDC connector, it adds two headers. {@value #TYPES} has the type information that
+ * schemaless JSON loses. {@value #VALUES} has the database's text for values that the schema cannot represent.
  */
 public final class RowForm {
 
@@ -31,7 +31,7 @@ public final class RowForm {
     private static final String VALUES = "millrace.values";
     private static final int SMALL_VALUE = 16;
 
-    /** Schemas whose values a reader cannot understand without their names. */
+    /** Logical types whose values cannot be interpreted without the schema name. */
     private static final Set<String> UNCLEAR = Set.of("io.debezium.time.Date", "io.debezium.time.MicroTime", "io.debezium.time.MicroTimestamp", "io.debezium.data.Bits",
             "org.apache.kafka.connect.data.Decimal", "io.debezium.data.VariableScaleDecimal");
 
@@ -45,16 +45,16 @@ public final class RowForm {
     private final Map<Integer, RowForm> relaxed = new ConcurrentHashMap<>();
 
     /**
-     * A row.
+     * A converted row.
      *
-     * @param key   null if there are no columns that identify it
-     * @param bytes about how much memory it takes
+     * @param key   null if the row has no key columns
+     * @param bytes the approximate memory size
      */
     public record Converted(Struct key, Struct value, Headers headers, long bytes) {}
 
     /**
-     * @param topic names the schemas
-     * @param keys  columns that identify a row; empty if there are none
+     * @param topic the prefix of the schema names
+     * @param keys  the columns that identify a row; empty if there are none
      */
     public RowForm(String topic, List<ColumnForm> columns, List<String> keys) {
         this.topic = topic;
@@ -65,7 +65,7 @@ public final class RowForm {
         Set<String> names = new HashSet<>();
         for (ColumnForm column : columns) {
             if (!names.add(column.name())) {
-                throw new ConnectException("there are two columns " + column.name() + "; give one of them another name with AS");
+                throw new ConnectException("two columns are named " + column.name() + "; rename one of them with AS");
             }
             row.field(column.name(), column.schema());
             describe(header, column);

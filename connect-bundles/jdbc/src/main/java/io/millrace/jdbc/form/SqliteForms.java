@@ -17,7 +17,7 @@ import java.util.Locale;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
-/** The columns of a SQLite result, by the types that they were declared with: its driver goes by the value of the first row. */
+/** Maps SQLite result columns by their declared types, because the driver infers types from the first row. */
 public final class SqliteForms {
 
     private record Form(SchemaBuilder schema, Value value) {}
@@ -28,7 +28,7 @@ public final class SqliteForms {
 
     private SqliteForms() {}
 
-    /** @param count how many of the result's columns */
+    /** @param count the number of result columns to map */
     public static List<ColumnForm> of(ResultSetMetaData result, int count) throws SQLException {
         List<ColumnForm> forms = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
@@ -41,7 +41,7 @@ public final class SqliteForms {
         return forms;
     }
 
-    /** In the order in which SQLite itself looks for parts of a type's name, with the names that it has no meaning for before the last. */
+    /** Follows the order of SQLite's type affinity rules, checking boolean and temporal names before the last rule. */
     private static Form form(String type, int scale) {
         if (type.contains("int")) {
             return new Form(SchemaBuilder.int64(), ResultSet::getLong);
@@ -76,7 +76,7 @@ public final class SqliteForms {
         return new Form(SchemaBuilder.string(), ResultSet::getString);
     }
 
-    /** Programs store moments as texts or, as the driver does, in milliseconds. */
+    /** Applications store dates and times as strings or, like the driver, as epoch milliseconds. */
     private static Form moment(String type, SchemaBuilder schema, Moment moment) {
         ColumnValue reader = new ColumnValue(type, false, ZoneOffset.UTC);
         return new Form(schema.version(1), (row, column) -> {

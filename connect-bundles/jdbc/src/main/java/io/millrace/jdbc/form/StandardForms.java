@@ -22,7 +22,7 @@ import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
-/** The columns of a result of any database, by what JDBC says of them: in the same forms as those of PostgreSQL, as far as JDBC tells the types apart. */
+/** Maps result columns of any database by JDBC metadata, like PostgreSQL's as far as JDBC distinguishes the types. */
 public final class StandardForms {
 
     private static final Pattern TIME = Pattern.compile("(-?)(\\d+):(\\d\\d):(\\d\\d)(?:\\.(\\d+))?");
@@ -31,7 +31,7 @@ public final class StandardForms {
 
     private StandardForms() {}
 
-    /** @param count how many of the result's columns */
+    /** @param count the number of result columns to map */
     public static List<ColumnForm> of(ResultSetMetaData result, int count) throws SQLException {
         List<ColumnForm> forms = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
@@ -47,7 +47,7 @@ public final class StandardForms {
     }
 
     private static Form form(ResultSetMetaData result, int column) throws SQLException {
-        // H2 calls it bytes.
+        // H2 reports a UUID as binary.
         if ("uuid".equalsIgnoreCase(result.getColumnTypeName(column))) {
             return new Form(SchemaBuilder.string().name("io.debezium.data.Uuid").version(1), ResultSet::getString);
         }
@@ -55,7 +55,7 @@ public final class StandardForms {
             case Types.BOOLEAN -> new Form(SchemaBuilder.bool(), ResultSet::getBoolean);
             case Types.BIT -> result.getPrecision(column) > 1 ? bits(result.getPrecision(column)) : new Form(SchemaBuilder.bool(), ResultSet::getBoolean);
             case Types.TINYINT -> new Form(SchemaBuilder.int16(), ResultSet::getShort);
-            // An unsigned one, which some databases have, needs more room.
+            // Unsigned types, which some databases have, need the next wider type.
             case Types.SMALLINT -> result.isSigned(column) ? new Form(SchemaBuilder.int16(), ResultSet::getShort) : new Form(SchemaBuilder.int32(), ResultSet::getInt);
             case Types.INTEGER -> result.isSigned(column) ? new Form(SchemaBuilder.int32(), ResultSet::getInt) : new Form(SchemaBuilder.int64(), ResultSet::getLong);
             case Types.BIGINT -> result.getColumnTypeName(column).toLowerCase(Locale.ROOT).contains("unsigned") ? decimal(0) : new Form(SchemaBuilder.int64(), ResultSet::getLong);
@@ -93,7 +93,7 @@ public final class StandardForms {
         return parts.group(1).isEmpty() ? micros : -micros;
     }
 
-    /** As from a capture: the lowest bits come first. */
+    /** Least significant byte first, as in the CDC connector. */
     private static Form bits(int length) {
         return new Form(SchemaBuilder.bytes().name("io.debezium.data.Bits").version(1).parameter("length", Integer.toString(length)), (row, column) -> {
             byte[] highestFirst = row.getBytes(column);

@@ -17,16 +17,16 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * The values of a PostgreSQL type, made of the text that the server prints. Schemas are those that the capture gives with its defaults.
+ * Parses the text format of a PostgreSQL type. The schemas match those of the CDC connector with default settings.
  *
- * @param schema still without whether it may be null
- * @param value  takes the schema as it was built, and the text
+ * @param schema not yet marked optional or required
+ * @param value  parses the text, given the built schema
  */
 record TextForm(SchemaBuilder schema, BiFunction<Schema, String, Object> value) {
 
     private static final int MOST_DIGITS_OF_MILLISECONDS = 3;
 
-    /** Arrays of these and of enums are lists; others are texts, as the server prints them. */
+    /** Arrays of these types and of enums become lists. Other arrays stay strings in the server's text format. */
     private static final Set<String> LISTED = Set.of("bool", "bytea", "char", "text", "varchar", "bpchar", "int2", "int4", "int8", "oid", "float4", "float8", "numeric",
             "json", "jsonb", "uuid", "date", "time", "timetz", "timestamp", "timestamptz", "inet", "cidr", "macaddr", "macaddr8", "int4range", "int8range", "numrange",
             "daterange", "tsrange", "tstzrange", "citext", "ltree");
@@ -36,8 +36,8 @@ record TextForm(SchemaBuilder schema, BiFunction<Schema, String, Object> value) 
     }
 
     /**
-     * @param precision of a number, or the length of bits; 0 if it has none
-     * @param scale     digits behind the point of a number, or of a second
+     * @param precision the precision of a number or the length of a bit string; 0 if there is none
+     * @param scale     the fractional digits of a number or of the seconds
      */
     static TextForm of(PostgresType type, int precision, int scale) {
         if (type.element() != null) {
@@ -99,7 +99,7 @@ record TextForm(SchemaBuilder schema, BiFunction<Schema, String, Object> value) 
         return Decimal.builder(scale);
     }
 
-    /** NaN and the infinities begin with a letter behind the sign. */
+    /** NaN and the infinities end in a letter. */
     private static boolean isNumber(String text) {
         return Character.isDigit(text.charAt(text.length() - 1));
     }
@@ -129,7 +129,7 @@ record TextForm(SchemaBuilder schema, BiFunction<Schema, String, Object> value) 
         });
     }
 
-    /** The last bit is the lowest of the first byte. */
+    /** The last bit becomes the least significant bit of the first byte. */
     private static byte[] bits(String text) {
         BitSet bits = new BitSet(text.length());
         for (int i = 0; i < text.length(); i++) {

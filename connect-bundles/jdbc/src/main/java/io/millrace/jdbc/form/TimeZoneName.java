@@ -4,7 +4,10 @@ import java.time.ZoneId;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Options that name the zone of times without one. Only names that mean the same for PostgreSQL, which takes others too, but counts the hours of +02:00 westwards. */
+/**
+ * Validates a time zone setting. Accepts only zone ids, which mean the same in Java and PostgreSQL. PostgreSQL also
+ * accepts offsets, but reads +02:00 as west of UTC.
+ */
 public final class TimeZoneName implements ConfigDef.Validator {
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Calendar;
 import java.util.Locale;
 import java.util.TimeZone;
 
-/** Timestamps without a time zone. {@link Timestamp} passes them through the JVM's zone, in which one hour of each spring may not exist. */
+/** Reads and binds timestamps without a time zone. {@link Timestamp} would shift those in the JVM zone's DST gap. */
 public final class WallClock {
 
     private WallClock() {}
@@ -23,12 +23,12 @@ public final class WallClock {
             // MariaDB's driver passes even this type through the JVM's zone.
             return time != null && followsGap(time) ? inUtc(row, column) : time;
         } catch (SQLException _) {
-            // Drivers before JDBC 4.2 do not know java.time.
+            // Drivers before JDBC 4.2 do not support java.time.
             return inUtc(row, column);
         }
     }
 
-    /** Whether the JVM's zone would have moved another time here. */
+    /** Returns whether the time could be the result of a shift out of a DST gap in the JVM's zone. */
     private static boolean followsGap(LocalDateTime time) {
         ZoneId zone = ZoneId.systemDefault();
         ZoneOffsetTransition last = zone.getRules().previousTransition(time.atZone(zone).toInstant().plusNanos(1));

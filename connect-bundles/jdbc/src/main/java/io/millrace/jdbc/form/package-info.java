@@ -1,2 +1,2 @@
-/** What the values of a database's columns become in records: the forms that the capture has, too. */
+/** Maps database column values to record fields, with the same representations as the CDC connector. */
 package io.millrace.jdbc.form;

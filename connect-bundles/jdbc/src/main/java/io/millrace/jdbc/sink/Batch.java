@@ -8,13 +8,13 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 
-/** Records that are to be written in one transaction, with what they change. For one thread at a time. */
+/** Records to be written in one transaction, with their row changes. Not thread-safe. */
 final class Batch {
 
     private static final int SAMPLES = 20;
-    /** So many may wait for those that are being written, and share a transaction. */
+    /** The most rows that may queue behind the batch in flight and share a transaction. */
     private static final int MOST_ROWS = 6_000;
-    /** Small rows are written so quickly that it takes more of them to pay for a commit. */
+    /** Small rows are written so quickly that more of them are needed to amortize a commit. */
     private static final int MOST_SMALL_ROWS = 16_000;
     private static final int SMALL_LETTERS = 200;
     private static final int SMALL_COLUMNS = 12;
@@ -25,8 +25,8 @@ final class Batch {
     private final int reading;
 
     /**
-     * @param ends    where each partition goes on behind the records; empty where nobody keeps that
-     * @param reading of the catalogue and the positions that this was made by
+     * @param nextOffsets the offset after the records, per partition; empty if offsets are not stored in the database
+     * @param epoch       the epoch of the cached table metadata and offsets from which the batch was built
      */
     Batch(Collection<SinkRecord> records, List<Change> changes, Map<TopicPartition, Long> ends, int reading) {
         this.records = new ArrayList<>(records);
@@ -35,7 +35,7 @@ final class Batch {
         this.reading = reading;
     }
 
-    /** About how long its texts and bytes are, by a few of them. */
+    /** Estimates the total length of a row's strings and byte arrays from a sample. */
     long lettersOfARow() {
         int step = Math.max(1, changes.size() / SAMPLES);
         long letters = 0;
@@ -54,14 +54,14 @@ final class Batch {
         return records.size() >= (small ? MOST_SMALL_ROWS : MOST_ROWS);
     }
 
-    /** Puts later records behind these. */
+    /** Appends a later batch. */
     void add(Batch later) {
         records.addAll(later.records);
         changes.addAll(later.changes);
         ends.putAll(later.ends);
     }
 
-    /** Forgets those of partitions that somebody else has. */
+    /** Drops the records of revoked partitions. */
     void drop(Collection<TopicPartition> partitions) {
         records.removeIf(record -> partitions.contains(new TopicPartition(record.originalTopic(), record.originalKafkaPartition())));
     }

@@ -9,10 +9,10 @@ import java.util.Set;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 
-/** Rows as the text that PostgreSQL's {@code COPY} reads: it makes whole pages of them, and is the quickest way to add many. */
+/** Writes rows with PostgreSQL's {@code COPY} in text format. It fills whole pages and is the fastest bulk insert. */
 final class CopyText {
 
-    /** Their texts are not read by the type alone, but by an expression. */
+    /** Types whose values need an SQL expression rather than the type's plain input function. */
     private static final Set<String> EXPRESSIONS = Set.of("money", "regclass");
     private static final int CHUNK = 1 << 16;
 
@@ -23,7 +23,7 @@ final class CopyText {
         this.statement = "COPY " + shape.table().name() + " (" + TableName.quote(shape.columns()) + ") FROM STDIN";
     }
 
-    /** Whether it does the same as an {@code INSERT}: triggers, policies and views make a difference. */
+    /** Returns whether {@code COPY} is equivalent to {@code INSERT}. It is not with triggers, policies or views. */
     static boolean suits(Shape shape) {
         return !shape.deletes() && shape.mode() == SinkConfig.InsertMode.INSERT && !shape.columns().isEmpty() && shape.table().rules().conflicts() && !shape.table().rules().watched()
                 && shape.types().stream().noneMatch(type -> EXPRESSIONS.contains(type) || type.endsWith("hstore"));

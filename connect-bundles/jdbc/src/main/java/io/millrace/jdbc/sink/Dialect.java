@@ -7,22 +7,22 @@ import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * What differs between the databases that are written to. Types have PostgreSQL's names throughout: what a column of another database is called there is what
- * takes the same values.
+ * The differences between target databases. Types always have PostgreSQL's names: a column of another database is
+ * described by the PostgreSQL type that accepts the same values.
  */
 interface Dialect {
 
-    /** @return the table, or null if there is none */
+    /** @return the table, or null if it does not exist */
     Table find(Connection connection, TableName name) throws SQLException;
 
     boolean hasSchema(Connection connection, String schema) throws SQLException;
 
-    /** A name as the server keeps it. */
+    /** Returns the identifier as the server stores it. */
     default String kept(String identifier) {
         return identifier;
     }
 
-    /** The name that a new table or column gets for a topic's or field's. */
+    /** Returns the name of a new table or column for a topic or field name. */
     default String named(String identifier) {
         return kept(identifier);
     }
@@ -32,31 +32,31 @@ interface Dialect {
         return !column.isEmpty() && column.indexOf(0) < 0;
     }
 
-    /** @return why the table must not be taken for the topic, which does not name it whole; null if nothing is against it */
+    /** @return why this table must not be inferred from part of a topic's name; null if it may be */
     default String objection(Connection connection, TableName name) throws SQLException {
         return null;
     }
 
     /**
-     * @param type   PostgreSQL's
-     * @param schema of the field; null if it has none
-     * @param keys   how many columns the key has that this one belongs to; 0 if it does not
-     * @return what such a column is declared as
+     * @param type   the PostgreSQL type
+     * @param schema the field's schema; null if it has none
+     * @param keys   the number of key columns if this column is one of them; otherwise 0
+     * @return the type to declare the column with
      */
     String declared(String type, Schema schema, int keys);
 
-    /** @param columns their declarations by name; those of the key refuse null */
+    /** @param columns the declared types by column name; key columns become NOT NULL */
     String create(TableName name, Map<String, String> columns, List<String> key);
 
-    /** @return one statement or several */
+    /** @return the statements that add the columns */
     List<String> add(Table table, Map<String, String> columns);
 
-    /** @param columns wider types by the names of columns that have a {@link Limit}. @return one statement or several */
+    /** Returns the statements that change columns with a {@link Limit} to the given wider types. */
     default List<String> widen(Table table, Map<String, String> columns) {
         return List.of();
     }
 
-    /** @return the statement after which the column accepts null; null if the database has none */
+    /** @return the statement that makes the column nullable; null if the database has none */
     default String allowNull(Connection connection, Table table, String column) throws SQLException {
         return "ALTER TABLE " + table.name() + " ALTER COLUMN " + TableName.quote(column) + " DROP NOT NULL";
     }
@@ -66,23 +66,23 @@ interface Dialect {
         return "DELETE FROM " + table.name();
     }
 
-    /** How rows of a shape are written. */
+    /** Returns the writer for rows of this shape. */
     RowWriter writer(Shape shape);
 
     Fault fault(SQLException refused);
 
-    /** The same for {@code CREATE} and {@code ALTER}, which are made of a record's names and types: what is wrong with these is its fault, too. */
+    /** Classifies a DDL error. Names and types come from the record, so invalid ones are the record's fault. */
     Fault faultOfDefinition(SQLException refused);
 
-    /** Whether another task was faster with a definition. */
+    /** Returns whether a DDL statement failed because another task ran it first. */
     boolean isThereAlready(SQLException refused);
 
-    /** Has constraints speak that would be asked at the end of the transaction only. */
+    /** Checks deferred constraints now instead of at commit. */
     default void checkDeferred(Connection connection) throws SQLException {
         // Most databases have none.
     }
 
-    /** @return how the table has to be changed, if what is written to it stays when its transaction is rolled back; null if it does not */
+    /** @return the statement that makes a non-transactional table transactional; null if it already is */
     default String untransactional(Connection connection, Table table) throws SQLException {
         return null;
     }

@@ -8,7 +8,7 @@ import java.time.ZoneId;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** H2, with its {@code MERGE}. */
+/** H2, which upserts with {@code MERGE}. */
 final class H2Dialect extends StandardDialect {
 
     private static final StandardTypes TYPES = new StandardTypes(Map.ofEntries(
@@ -33,7 +33,7 @@ final class H2Dialect extends StandardDialect {
         }
     }
 
-    /** It would take a text for a JSON text. */
+    /** Without {@code FORMAT JSON}, H2 would store the parameter as a JSON string. */
     @Override
     String parameter(String type) {
         return type.equals("json") ? "? FORMAT JSON" : "?";

@@ -6,11 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a column has no room for though a column of a wider type had, and which one that is.
+ * The capacity of a column type. Finds the wider type that a value needs if it exceeds the capacity.
  *
- * @param type   PostgreSQL's, without its length
- * @param length of a text, or most digits of a decimal number
- * @param scale  digits behind the point
+ * @param type   the PostgreSQL type, without its length
+ * @param length the maximum length of a string, or the precision of a decimal
+ * @param scale  the scale of a decimal
  */
 record Limit(String type, int length, int scale) {
 
@@ -22,7 +22,7 @@ record Limit(String type, int length, int scale) {
 
     /**
      * @param declared as {@code format_type} prints it
-     * @return null if the column takes whatever there is of its kind
+     * @return null if the type has no limit that widening could lift
      */
     static Limit of(String declared) {
         if (TIME.matcher(declared).matches()) {
@@ -36,7 +36,7 @@ record Limit(String type, int length, int scale) {
                 : new Limit(parts.group(2), Integer.parseInt(parts.group(3)), parts.group(4) == null ? 0 : Integer.parseInt(parts.group(4)));
     }
 
-    /** @return the type in which the value fits; null if it fits in this one, or is none of its kind */
+    /** @return the wider type that the value needs; null if it fits or is of an unrelated type */
     String wider(Object value) {
         return switch (type) {
             case "smallint" -> wider(value, Short.MIN_VALUE, Short.MAX_VALUE);
@@ -63,7 +63,7 @@ record Limit(String type, int length, int scale) {
         return number.setScale(scale, RoundingMode.DOWN).compareTo(number) == 0 && number.precision() - number.scale() <= length - scale;
     }
 
-    /** @return the type that an integer column needs for a captured text, because the source's column is wider or has another type now; null if it fits */
+    /** @return the type that an integer column needs for a CDC string after a source type change; null if it fits */
     String retyped(String text) {
         if (!type.equals("smallint") && !type.equals("integer") && !type.equals("bigint")) {
             return null;

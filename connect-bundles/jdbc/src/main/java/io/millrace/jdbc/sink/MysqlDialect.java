@@ -15,12 +15,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** MySQL and MariaDB, in a session that quotes names as the standard has it and refuses what it would cut. */
+/** MySQL and MariaDB, in a session with ANSI quotes and strict mode, which rejects values instead of truncating. */
 final class MysqlDialect extends StandardDialect {
 
     /**
-     * What is wrong with a row and has no SQLSTATE that says so: no value for a column without a default, a value that is cut, wrong, too long or no JSON, the checks of
-     * both, and what a trigger signals.
+     * Error codes caused by a row whose SQLSTATE does not say so: a missing value for a column without a default; a
+     * truncated, invalid or overlong value; invalid JSON; a check constraint in either database; a trigger's signal.
      */
     private static final Set<Integer> CODES_OF_RECORDS = Set.of(1048, 1062, 1264, 1265, 1292, 1364, 1366, 1406, 1411, 1451, 1452, 1644, 3140, 3819, 4025);
     private static final int KEY_LETTERS = 768;
@@ -38,7 +38,7 @@ final class MysqlDialect extends StandardDialect {
             row.next();
             version = row.getString(1).toLowerCase(Locale.ROOT);
         }
-        // Keys that differ in their case, or in blanks at the end, are different ones in the topic.
+        // Keys that differ in case or in trailing spaces are distinct in the topic, so the collation must be binary.
         String exact = " CHARACTER SET utf8mb4 COLLATE " + (version.contains("mariadb") ? "utf8mb4_nopad_bin" : version.startsWith("5.") ? "utf8mb4_bin" : "utf8mb4_0900_bin");
         return new MysqlDialect(connection, zone, new StandardTypes(Map.ofEntries(
                 Map.entry("smallint", "SMALLINT"), Map.entry("integer", "INT"), Map.entry("bigint", "BIGINT"), Map.entry("real", "DOUBLE"), Map.entry("double precision", "DOUBLE"),
@@ -47,7 +47,7 @@ final class MysqlDialect extends StandardDialect {
                 Map.of("text", "VARCHAR(%d)" + exact, "bytea", "VARBINARY(%d)"), KEY_LETTERS, 65, 30));
     }
 
-    /** Readies a session for statements as they are written here. */
+    /** Configures a session for the statements that this dialect generates. */
     static void prepare(Connection connection) throws SQLException {
         try (Statement settings = connection.createStatement()) {
             settings.execute("SET SESSION time_zone = '+00:00', SESSION sql_mode = CONCAT(@@SESSION.sql_mode, ',ANSI_QUOTES,STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO')");
@@ -70,7 +70,7 @@ final class MysqlDialect extends StandardDialect {
         return !ask(connection, "SELECT 'yes' FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? LIMIT 1", schema, table).isEmpty();
     }
 
-    /** @return the first column of the first row, or nothing */
+    /** @return the first column of the first row, or an empty string */
     private static String ask(Connection connection, String sql, String... parameters) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
@@ -94,17 +94,17 @@ final class MysqlDialect extends StandardDialect {
         if (name.startsWith("bit") && size > 1) {
             return BITS;
         }
-        // A TIMESTAMP is a moment, a DATETIME is what it shows.
+        // A TIMESTAMP is an instant; a DATETIME is a local date and time.
         return name.startsWith("timestamp") ? "timestamp with time zone" : name.startsWith("year") ? "smallint" : super.typeOf(jdbcType, given, size);
     }
 
-    /** Bits come as a text of them, which would pass for a number with as many digits. */
+    /** Bits arrive as a string of 0s and 1s, which would otherwise be read as a decimal number. */
     @Override
     String parameter(String type) {
         return type.equals(BITS) ? "CAST(CONV(?, 2, 10) AS UNSIGNED)" : super.parameter(type);
     }
 
-    /** It takes the row of any unique index for the one that is meant, so that a table with several needs another way. */
+    /** {@code ON DUPLICATE KEY} matches any unique index, so it is unusable for a table with several. */
     @Override
     String upsert(Shape shape) {
         if (!shape.table().rules().isOnlyUnique(shape.key())) {
@@ -139,7 +139,7 @@ final class MysqlDialect extends StandardDialect {
         return withBackticks(sql);
     }
 
-    /** The drivers take double quotes for a string in which a backslash escapes the quote, and would look for parameters in the wrong places. */
+    /** The drivers parse double quotes as strings with backslash escapes, and would misplace the parameters. */
     static String withBackticks(String sql) {
         return QUOTED.matcher(sql).replaceAll(name -> Matcher.quoteReplacement("`" + name.group(1).replace("\"\"", "\"").replace("`", "``") + "`"));
     }
@@ -154,7 +154,7 @@ final class MysqlDialect extends StandardDialect {
         return super.add(table, columns).stream().map(MysqlDialect::withBackticks).toList();
     }
 
-    /** The column has to be declared again in full. */
+    /** MySQL requires the full column definition to be repeated. */
     @Override
     public String allowNull(Connection connection, Table table, String column) throws SQLException {
         String[] place = place(connection, table);

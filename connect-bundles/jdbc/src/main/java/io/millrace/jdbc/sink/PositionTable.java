@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** The table that has a sink's positions, as it stands in statements. */
+/** The table in which a sink stores its offsets, with its names quoted for SQL statements. */
 record PositionTable(Table table) {
 
     private static TableName name(SinkConfig config) {
@@ -17,16 +17,16 @@ record PositionTable(Table table) {
         return dot < 0 ? new TableName(null, name) : new TableName(name.substring(0, dot), name.substring(dot + 1));
     }
 
-    /** @return null if it is not there */
+    /** @return null if the table does not exist */
     static PositionTable find(Connection connection, Dialect dialect, SinkConfig config) throws SQLException {
         Table table = dialect.find(connection, name(config));
         return table == null ? null : new PositionTable(table);
     }
 
     /**
-     * Makes it if it is not there.
+     * Creates the table if it does not exist.
      *
-     * @throws ConnectException with the statement for somebody who may, if the login may not
+     * @throws ConnectException if the user lacks the privilege; the message includes the statement to run
      */
     static PositionTable open(Connection connection, Dialect dialect, SinkConfig config) throws SQLException {
         PositionTable found = find(connection, dialect, config);
@@ -37,13 +37,13 @@ record PositionTable(Table table) {
         Map<String, String> columns = new LinkedHashMap<>();
         Positions.columns().forEach((name, type) -> columns.put(dialect.named(name), dialect.declared(type, null, type.equals("text") ? Positions.key().size() : 0)));
         String create = dialect.create(name(config), columns, Positions.key().stream().map(dialect::named).toList());
-        SQLException refusal = new SQLException("it is not there after it was made", "42P01");
+        SQLException refusal = new SQLException("the table does not exist after CREATE TABLE", "42P01");
         try (var statement = connection.createStatement()) {
             statement.execute(create);
             connection.commit();
         } catch (SQLException e) {
             connection.rollback();
-            // Another task may have been faster.
+            // Another task may have created it first.
             refusal = e;
         }
         found = find(connection, dialect, config);
@@ -51,7 +51,7 @@ record PositionTable(Table table) {
             throw refusal;
         }
         if (found == null) {
-            throw new ConnectException("the table " + name(config) + " for the offsets cannot be made: " + refusal.getMessage() + "; let somebody make it who may, with: "
+            throw new ConnectException("cannot create the offsets table " + name(config) + ": " + refusal.getMessage() + "; create it as a privileged user with: "
                     + create + "; or set delivery=at-least-once", refusal);
         }
         return found;
@@ -66,12 +66,12 @@ record PositionTable(Table table) {
             if (!isForbidden(e)) {
                 throw e;
             }
-            throw new ConnectException("the offsets cannot be kept in the table " + name(config) + ": " + e.getMessage()
+            throw new ConnectException("cannot write to the offsets table " + name(config) + ": " + e.getMessage()
                     + "; grant SELECT, INSERT, UPDATE and DELETE on it, or set delivery=at-least-once", e);
         }
     }
 
-    /** Whether it will be refused later, too: by access rules (class 42 of SQLSTATE, 90 with H2), and not by a standby or a server that stops. */
+    /** Returns whether the error is a denial (SQLSTATE class 42, or 90 in H2), not a standby or a server shutdown. */
     private static boolean isForbidden(SQLException refused) {
         String state = String.valueOf(refused.getSQLState());
         return state.startsWith("42") || state.startsWith("90");
@@ -89,7 +89,7 @@ record PositionTable(Table table) {
         return Arrays.stream(names).map(this::column).collect(Collectors.joining(", "));
     }
 
-    /** A condition with a parameter for each column of the key. */
+    /** Returns a condition with a parameter for each key column. */
     String key() {
         return Positions.key().stream().map(name -> column(name) + " = ?").collect(Collectors.joining(" AND "));
     }

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far a connector has written each partition, in a table of the database that it writes to. A batch's rows and its positions are committed together, so that what
- * is delivered twice is written once. A partition belongs to the task that claimed it last: an earlier one that still writes, because nobody could reach it, does not
- * find itself in the row any more, and rolls back. For one thread.
+ * A connector's offset for each partition, stored in a table of the target database. A batch's rows and its offsets are
+ * committed together, so redelivered records are written only once. A partition belongs to the task that claimed it
+ * last. This fences a zombie task: it no longer finds its id in the row and rolls back. Not thread-safe.
  */
 final class Positions {
 
@@ -33,7 +33,7 @@ final class Positions {
     private final PositionTable table;
     private final Map<TopicPartition, Position> claimed = new HashMap<>();
 
-    /** A partition of this task's. */
+    /** The state of a partition that this task has claimed. */
     private static final class Position {
 
         private final String topicId;
@@ -45,14 +45,14 @@ final class Positions {
         }
     }
 
-    /** @param topicIds tells one topic from a later one of the same name */
+    /** @param topicIds maps a topic name to an id that changes when the topic is recreated */
     Positions(String connector, PositionTable table, UnaryOperator<String> topicIds) {
         this.connector = connector;
         this.table = table;
         this.topicIds = topicIds;
     }
 
-    /** The table's declaration: PostgreSQL's types by column. */
+    /** Returns the table's definition: the PostgreSQL type of each column. */
     static Map<String, String> columns() {
         Map<String, String> columns = new LinkedHashMap<>();
         columns.put("connector", "text");
@@ -68,24 +68,24 @@ final class Positions {
         return KEY;
     }
 
-    /** Forgets what was not committed, or may have been: the next batch asks the database. */
+    /** Drops the cached offsets after a commit failed or is in doubt. The next batch reloads them. */
     void clear() {
         claimed.clear();
     }
 
-    /** The partitions come, or go to somebody else. */
+    /** Drops the cached offsets of partitions that were assigned or revoked. */
     void forget(Collection<TopicPartition> partitions) {
         claimed.keySet().removeAll(partitions);
     }
 
     /**
-     * What is not in the tables yet.
+     * The records that have not been written yet.
      *
-     * @param ends where each partition goes on behind the records
+     * @param nextOffsets the offset after the records, per partition
      */
     record Rest(Collection<SinkRecord> records, Map<TopicPartition, Long> ends) {}
 
-    /** Leaves out what the database has already. */
+    /** Filters out the records that the database already has. */
     Rest unwritten(Session session, Collection<SinkRecord> records) throws SQLException {
         List<SinkRecord> rest = null;
         Map<TopicPartition, Long> ends = new HashMap<>();
@@ -120,20 +120,20 @@ final class Positions {
 
     private long next(Session session, TopicPartition partition, long offset) throws SQLException {
         Position known = claimed.get(partition);
-        // A lower offset than the next one is a record that comes again, or one of a topic that was made anew.
+        // An offset below the next one means either a redelivered record or a recreated topic.
         if (known == null || offset < known.next && !known.topicId.equals(topicIds.apply(partition.topic()))) {
             String topicId = topicIds.apply(partition.topic());
             known = new Position(topicId, claim(session.connection(), partition, topicId));
             claimed.put(partition, known);
             if (offset < known.next) {
-                LOG.info("connector {}: the database has the records of {} up to offset {}; those that come again from {} on are left out", connector, partition,
+                LOG.info("connector {}: the database already has the records of {} up to offset {}; skipping redelivered records from offset {}", connector, partition,
                         known.next - 1, offset);
             }
         }
         return known.next;
     }
 
-    /** Makes the row this task's. It waits for a transaction that another task may have open with it. @return the next offset */
+    /** Claims the partition's row, waiting for another task's open transaction on it. Returns the next offset. */
     private long claim(Connection connection, TopicPartition partition, String topicId) throws SQLException {
         if (change(connection, "UPDATE " + table.name() + " SET " + table.column("task") + " = ? WHERE " + table.key(), task, connector, topicId, partition.partition()) == 0) {
             change(connection, "INSERT INTO " + table.name() + " (" + table.columns("task", "connector", "topic_id", "kafka_partition", "topic", "next_offset")
@@ -150,9 +150,9 @@ final class Positions {
     }
 
     /**
-     * Stores where partitions go on, in the transaction that has the rows before it. Another thread may do so while nobody else uses this.
+     * Stores the next offsets in the transaction that wrote the rows. May run on another thread, but not concurrently.
      *
-     * @throws SQLException if a partition is another task's
+     * @throws SQLException if another task has claimed a partition
      */
     void store(Connection connection, Map<TopicPartition, Long> ends) throws SQLException {
         String sql = "UPDATE " + table.name() + " SET " + table.column("next_offset") + " = ? WHERE " + table.key() + " AND " + table.column("task") + " = ?";
@@ -163,15 +163,15 @@ final class Positions {
                 if (position == null || end.getValue() != position.next) {
                     bind(update, end.getValue(), connector, position == null ? "" : position.topicId, partition.partition(), task);
                     if (update.executeUpdate() == 0) {
-                        throw new SQLException("partition " + partition + " has gone to another task of connector " + connector + ", or its offsets were reset; "
-                                + "nothing of this batch is written");
+                        throw new SQLException("partition " + partition + " was claimed by another task of connector " + connector + ", or its offsets were reset; "
+                                + "the batch was not written");
                     }
                 }
             }
         }
     }
 
-    /** The transaction with these has been committed. */
+    /** Updates the cache after the transaction with these offsets has committed. */
     void stored(Map<TopicPartition, Long> ends) {
         ends.forEach((partition, next) -> {
             Position position = claimed.get(partition);
@@ -195,9 +195,9 @@ final class Positions {
     }
 
     /**
-     * Has the connector begin where its consumer group says.
+     * Deletes the stored offsets, so that the connector resumes from its consumer group's offsets.
      *
-     * @param partitions none stands for all
+     * @param partitions empty means all
      */
     static void reset(Connection connection, PositionTable table, String connector, Collection<TopicPartition> partitions) throws SQLException {
         String delete = "DELETE FROM " + table.name() + " WHERE " + table.column("connector") + " = ?";

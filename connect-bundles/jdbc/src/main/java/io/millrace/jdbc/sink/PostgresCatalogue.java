@@ -9,12 +9,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What PostgreSQL's catalogue says of a table. */
+/** Reads a table's metadata from PostgreSQL's catalog. */
 final class PostgresCatalogue {
 
     private PostgresCatalogue() {}
 
-    /** @return the table, or null if there is none */
+    /** @return the table, or null if it does not exist */
     static Table find(Connection connection, TableName given) throws SQLException {
         String quoted = given.quoted();
         try (PreparedStatement query = connection.prepareStatement("""
@@ -42,7 +42,7 @@ final class PostgresCatalogue {
     /** @param table quoted and qualified; it must exist */
     private static TableRules rules(Connection connection, String table) throws SQLException {
         TableRules rules;
-        // The catalogue's newer columns are read as JSON, where a server that does not have them yet answers null.
+        // Newer catalog columns are read through JSON, so that an older server returns null instead of failing.
         try (PreparedStatement query = connection.prepareStatement("""
                 SELECT c.relkind IN ('r', 'p'), EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal AND tgenabled <> 'D')
                     OR row_security_active(c.oid) OR c.relhasrules,

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Schema;
 
-/** PostgreSQL, whose types the sink speaks of everywhere. */
+/** PostgreSQL, whose type names the sink uses for all databases. */
 final class PostgresDialect implements Dialect {
 
-    /** Duplicate table, column or object, and a name that two sessions put into the catalogue at the same moment. */
+    /** Duplicate table, column or object, and the unique violation when two sessions create a name concurrently. */
     private static final Set<String> ALREADY_THERE = Set.of("42P07", "42701", "42710", "23505");
-    /** Every table has them, hidden; none of its own may have such a name. */
+    /** Hidden columns of every table. A user column cannot have one of these names. */
     private static final Set<String> SYSTEM_COLUMNS = Set.of("tableoid", "xmin", "cmin", "xmax", "cmax", "ctid");
 
     @Override
@@ -44,7 +44,7 @@ final class PostgresDialect implements Dialect {
         return Dialect.super.allows(column) && !SYSTEM_COLUMNS.contains(column);
     }
 
-    /** A sink that writes to the very table from which its topic comes would go round for ever, and bring old values back on the way. */
+    /** A sink that writes to its topic's own source table would loop forever and restore old values. */
     @Override
     public String objection(Connection connection, TableName name) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement("""
@@ -53,7 +53,7 @@ final class PostgresDialect implements Dialect {
             query.setString(1, name.schema());
             query.setString(2, name.table());
             try (ResultSet row = query.executeQuery()) {
-                return !row.next() ? null : name.quoted() + " of the database " + row.getString(2) + " is being captured itself (replication slot " + row.getString(1) + ")";
+                return !row.next() ? null : name.quoted() + " of the database " + row.getString(2) + " is itself being captured (replication slot " + row.getString(1) + ")";
             }
         }
     }
@@ -109,7 +109,7 @@ final class PostgresDialect implements Dialect {
         }
     }
 
-    /** Tables that inherit from it have topics of their own. */
+    /** Skips child tables, which have their own topics. */
     @Override
     public String deleteAll(Connection connection, Table table) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement("SELECT relkind = 'r' FROM pg_class WHERE oid = to_regclass(?)")) {

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Rows for PostgreSQL: each column travels as one array that the server unnests, so that a run costs one parse, however many rows it has. Many that are only added are
- * copied.
+ * Writes rows to PostgreSQL. Each column is sent as one array that the server unnests, so a run costs one parse
+ * regardless of its size. Large plain inserts use {@code COPY}.
  */
 final class PostgresRows implements RowWriter {
 
@@ -23,7 +23,7 @@ final class PostgresRows implements RowWriter {
     private final Shape shape;
     private final List<ColumnArray> arrays;
     private final String statement;
-    /** Null where it does not do the same. */
+    /** Null if {@code COPY} is not equivalent to the statement. */
     private final CopyText copy;
 
     PostgresRows(Shape shape) {
@@ -82,13 +82,13 @@ final class PostgresRows implements RowWriter {
         }
     }
 
-    /** Arrays of their own types go to the server in binary; it need not read a text for each value. */
+    /** Typed arrays are sent in binary, so the server need not parse each value. */
     private static Object[] values(String element, int column, List<Change> changes) {
         return switch (element) {
             case "int8" -> values(changes, column, new Long[changes.size()], value -> (Long) value);
             case "int4" -> values(changes, column, new Integer[changes.size()], value -> ((Long) value).intValue());
             case "int2" -> values(changes, column, new Short[changes.size()], value -> ((Long) value).shortValue());
-            // The nearest double of a float has other digits.
+            // Widening a float to a double would add spurious digits.
             case "float8" -> values(changes, column, new Double[changes.size()],
                     value -> value instanceof Float number ? Double.valueOf(number.toString()) : (Double) ((Number) value).doubleValue());
             case "bool" -> values(changes, column, new Boolean[changes.size()], value -> (Boolean) value);
@@ -114,7 +114,7 @@ final class PostgresRows implements RowWriter {
         if (shape.deletes()) {
             return "DELETE FROM " + table + " t USING " + source + " WHERE " + matches("t.");
         }
-        // A value that the server gave itself may be told when a row is added, and never be changed.
+        // A GENERATED ALWAYS identity column can be set on insert with an override, but never updated.
         String overriding = Collections.disjoint(shape.columns(), shape.table().rules().fixed()) ? "" : " OVERRIDING SYSTEM VALUE";
         String insert = "INSERT INTO " + table + " (" + TableName.quote(shape.columns()) + ")" + overriding + " SELECT "
                 + shape.columns().stream().map(this::value).collect(Collectors.joining(", ")) + " FROM ";
@@ -127,7 +127,7 @@ final class PostgresRows implements RowWriter {
                 + matches("u.") + ")" + conflict : insert + source + conflict;
     }
 
-    /** Keys of the rows that are there, with the other columns written. */
+    /** Returns SQL that updates the existing rows and yields their keys. */
     private String found() {
         String keys = shape.key().stream().map(column -> "t." + TableName.quote(column)).collect(Collectors.joining(", "));
         return shape.changed().isEmpty() ? "SELECT " + keys + " FROM " + shape.table().name() + " t, v WHERE " + matches("t.") : update("v") + " RETURNING " + keys;

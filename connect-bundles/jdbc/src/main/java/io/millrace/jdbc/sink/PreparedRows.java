@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Rows for databases without arrays: a prepared statement with the values of one row after the other, which the driver sends together. */
+/** Writes rows as a JDBC batch of a prepared statement, for databases without array parameters. */
 final class PreparedRows implements RowWriter {
 
     /**
      * A statement with a parameter for each of the columns.
      *
-     * @param columns their numbers in the shape
+     * @param columns the columns' indexes in the shape
      */
     record Command(String sql, int[] columns) {}
 
@@ -24,7 +24,7 @@ final class PreparedRows implements RowWriter {
     private final Command command;
     private final Command insertion;
 
-    /** @param insertion what is done for the rows that the command does not find; null if it needs nothing more */
+    /** @param insertion runs for the rows that the command does not match; null if the command suffices */
     PreparedRows(Shape shape, List<ColumnValue> values, Command command, Command insertion) {
         this.shape = shape;
         this.values = values;
@@ -59,12 +59,12 @@ final class PreparedRows implements RowWriter {
         }
     }
 
-    /** Updates the rows that are there. @return the others */
+    /** Updates the existing rows and returns the others. */
     private List<Change> missing(Connection connection, List<Change> changes) throws SQLException {
         int[] updated = execute(connection, command, changes);
         List<Change> missing = new ArrayList<>();
         for (int i = 0; i < updated.length; i++) {
-            // Some drivers do not tell of a batch how many rows each statement found; the same update once more does no harm.
+            // Some drivers report no update counts for a batch. Repeating the update is harmless.
             if (updated[i] == 0 || updated[i] < 0 && updateAlone(connection, changes.get(i)) == 0) {
                 missing.add(changes.get(i));
             }

@@ -6,7 +6,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 /**
  * A record as columns.
  *
- * @param record  where it came from
+ * @param record  the original record
  * @param key     the key columns' values by name; empty without a key
  * @param columns every column's value by name, key columns included; null for a deletion
  */
@@ -15,7 +15,7 @@ record Row(SinkRecord record, Map<String, Object> key, Map<String, Object> colum
     enum Origin {
         /** A record with any fields. */
         PLAIN,
-        /** A captured change: it has all columns of the source table. */
+        /** A CDC change event: it has all columns of the source table. */
         CAPTURED,
         /** A captured {@code TRUNCATE}: it deletes all rows. */
         TRUNCATE

@@ -8,23 +8,23 @@ import java.util.List;
 interface RowWriter {
 
     /**
-     * A value as {@link #write} takes it.
+     * Converts a value to the representation that {@link #write} expects.
      *
      * @throws org.apache.kafka.connect.errors.DataException naming the value, if it does not fit the column
      */
     Object convert(int column, Object value);
 
-    /** Whether the rows of a run take effect one after the other, so that the same key may come twice. */
+    /** Whether the rows of a run are applied in order, so that a key may occur twice. */
     boolean writesInOrder();
 
     /**
      * Writes runs in their order.
      *
-     * @param mostRows how many rows may go without an answer
+     * @param maxRows the maximum number of rows per round trip
      */
     void write(Connection connection, List<Run> runs, int mostRows) throws SQLException;
 
-    /** Whether the server takes many rows while they are sent, not as the parameters of a statement. */
+    /** Whether rows are streamed to the server rather than sent as statement parameters. */
     default boolean streams() {
         return false;
     }

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 
-/** Creates tables and adds columns for records, when the options allow. */
+/** Creates and evolves tables to fit records, if the settings allow it. */
 final class Schemas {
 
     private final Dialect dialect;
@@ -27,7 +27,7 @@ final class Schemas {
         this.unavailable = unavailable;
     }
 
-    /** Makes the table for rows of one topic, with a column for each field of any of them whose type is known. */
+    /** Creates the table for one topic's rows, with a column for every field whose type is known. */
     void create(Connection connection, TableName name, List<Row> rows) throws SQLException {
         List<String> key = rows.getFirst().key().keySet().stream().map(dialect::named).toList();
         execute(connection, dialect.create(name, missing(rows, column -> false, key), key));
@@ -37,7 +37,10 @@ final class Schemas {
         return !missing(rows, column -> table.column(column) != null, List.of()).isEmpty() || !narrow(table, rows).isEmpty() || !abandoned(table, rows).isEmpty();
     }
 
-    /** NOT NULL columns that the source has dropped or renamed: its captured rows no longer have them, so no insert could succeed. A trigger might fill them. */
+    /**
+     * Returns the NOT NULL columns that the source has dropped or renamed. CDC rows no longer have them, so no insert
+     * could succeed. Tables with triggers are exempt, because a trigger might fill them.
+     */
     private Set<String> abandoned(Table table, List<Row> rows) {
         Set<String> abandoned = new LinkedHashSet<>();
         Set<String> required = table.rules().required();
@@ -56,7 +59,7 @@ final class Schemas {
         return abandoned;
     }
 
-    /** Wider types for columns that have no room for what some of the rows have. */
+    /** Returns the wider type for each column that is too narrow for some of the rows. */
     private Map<String, String> narrow(Table table, List<Row> rows) {
         Map<String, String> wider = new LinkedHashMap<>();
         for (Map.Entry<String, Limit> limit : table.limits().entrySet()) {
@@ -76,7 +79,7 @@ final class Schemas {
         return wider;
     }
 
-    /** Adds columns that the rows have and the table lacks, and widens those that have no room for them. @return whether there were any */
+    /** Adds missing columns, widens narrow ones and makes dropped ones nullable. Returns whether any needed it. */
     boolean evolve(Connection connection, Table table, List<Row> rows) throws SQLException {
         Map<String, String> columns = missing(rows, column -> table.column(column) != null, List.of());
         if (!columns.isEmpty()) {
@@ -102,7 +105,8 @@ final class Schemas {
     }
 
     /**
-     * Declarations of the columns that are not there, by name. One whose type nobody tells yet, since all its values are null and have no schema, is left for later.
+     * Returns the declared types of the missing columns by name. A column with only nulls and no schema has no known
+     * type yet and is added later.
      */
     private Map<String, String> missing(List<Row> rows, Predicate<String> there, List<String> key) {
         Map<String, String> columns = new LinkedHashMap<>();
@@ -143,7 +147,7 @@ final class Schemas {
         return null;
     }
 
-    /** @return null if the value does not tell it */
+    /** @return null if the type cannot be inferred from the value */
     private static String typeOf(Object value) {
         return switch (value) {
             case Boolean _ -> "boolean";

@@ -3,9 +3,9 @@ package io.millrace.jdbc.sink;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** The one connection of a task, which another thread may be writing over. */
+/** A task's single connection, which another thread may be using for a write. */
 interface Session {
 
-    /** Waits until nobody else uses it. */
+    /** Waits until the connection is idle. */
     Connection connection() throws SQLException;
 }

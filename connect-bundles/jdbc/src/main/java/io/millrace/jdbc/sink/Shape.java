@@ -19,9 +19,9 @@ final class Shape {
     private final RowWriter writer;
 
     /**
-     * @param fields names of a row's fields; of a deletion those of the key
-     * @param key    fields of the key, empty without one
-     * @throws DataException if the table lacks a column, or what the mode needs
+     * @param fields the names of a row's fields; for a delete, the key fields
+     * @param key    the key fields; empty if there is no key
+     * @throws DataException if the table lacks a column, or does not support the insert mode
      */
     Shape(Dialect dialect, Table table, InsertMode mode, boolean deletes, List<String> fields, List<String> key) {
         this.table = table;
@@ -34,22 +34,22 @@ final class Shape {
         Set<String> met = new HashSet<>();
         for (int i = 0; i < columns.size(); i++) {
             if (!met.add(columns.get(i))) {
-                throw new DataException("field " + fields.get(i) + " has the column " + columns.get(i) + " of " + table.name()
-                        + ", as another field does: " + (table.caseless().isEmpty() ? "PostgreSQL keeps 63 bytes of a name" : "names differ by more than their case")
+                throw new DataException("field " + fields.get(i) + " maps to column " + columns.get(i) + " of " + table.name()
+                        + ", as does another field: " + (table.caseless().isEmpty() ? "PostgreSQL truncates names to 63 bytes" : "column names are case-insensitive")
                         + "; rename one of them with a transform");
             }
         }
         if (!deletes && mode == InsertMode.UPSERT && !table.rules().isUnique(this.key)) {
-            throw new DataException("table " + table.name() + " has no primary key or unique index of the columns " + this.key
+            throw new DataException("table " + table.name() + " has no primary key or unique index on the columns " + this.key
                     + ", which insert.mode=upsert needs; add it: ALTER TABLE " + table.name() + " ADD PRIMARY KEY (" + TableName.quote(this.key) + ")");
         }
         if (!deletes && mode == InsertMode.UPSERT && table.rules().rewritten()) {
-            throw new DataException("table " + table.name() + " has rules for INSERT or UPDATE, with which PostgreSQL allows no upsert; remove them with DROP RULE");
+            throw new DataException("table " + table.name() + " has rules for INSERT or UPDATE, so PostgreSQL does not allow an upsert; remove them with DROP RULE");
         }
         this.writer = dialect.writer(this);
     }
 
-    /** Of a {@code TRUNCATE}. */
+    /** Creates the shape of a {@code TRUNCATE}. */
     Shape(Dialect dialect, Table table) {
         this.table = table;
         this.mode = InsertMode.INSERT;
@@ -102,16 +102,16 @@ final class Shape {
         return writer;
     }
 
-    /** What may help against a refusal with this SQLSTATE, or nothing. */
+    /** Returns a hint for an error with this SQLSTATE, or an empty string. */
     String advice(String state) {
         return switch (String.valueOf(state)) {
-            case "23505" -> mode == InsertMode.INSERT ? "; insert.mode=upsert replaces a row that is there" : "";
-            case "22021" -> "; if the text has the character U+0000, set " + SinkConfig.NUL_REPLACEMENT;
+            case "23505" -> mode == InsertMode.INSERT ? "; insert.mode=upsert replaces an existing row" : "";
+            case "22021" -> "; if the string contains the character U+0000, set " + SinkConfig.NUL_REPLACEMENT;
             default -> "";
         };
     }
 
-    /** An update that has nothing but the key. */
+    /** Whether this is an update with only key columns. */
     boolean writesNothing() {
         return !deletes && mode == InsertMode.UPDATE && changed().isEmpty();
     }
@@ -121,29 +121,29 @@ final class Shape {
         return columns.stream().filter(column -> !key.contains(column) && !table.rules().fixed().contains(column)).toList();
     }
 
-    /** Whether a row may be written before rows of other keys that came before it. */
+    /** Whether a row may be reordered ahead of earlier rows with other keys. */
     boolean mayOvertake() {
         TableRules rules = table.rules();
         return rules.onlyKeyMatters(key) && rules.exact().containsAll(key) && (deletes || columns.containsAll(rules.numbered()));
     }
 
-    /** Whether a later row of the same key and shape makes an earlier one needless. */
+    /** Whether a later row with the same key and shape supersedes an earlier one. */
     boolean replaces() {
         return !deletes && mode != InsertMode.INSERT && table.rules().onlyKeyMatters(key);
     }
 
-    /** Whether one run may meet a key twice. Two inserts of it are refused then, as they would be alone. */
+    /** Whether a key may occur twice in one run. A duplicate insert then fails, as it would separately. */
     boolean takesKeysTwice() {
         return deletes || mode == InsertMode.INSERT || writer.writesInOrder();
     }
 
-    /** Whether one run may have several rows: a join takes them in any order, and takes any of two that are equal for the database only. */
+    /** Whether a run may have several rows. A join applies them in any order and picks any of two with equal keys. */
     boolean takesMany() {
         return deletes || writer.writesInOrder() || mode != InsertMode.UPDATE && !updatesFirst()
                 || table.rules().onlyKeyMatters(key) && table.rules().exact().containsAll(key);
     }
 
-    /** An insert is refused for a column that must not be null even if the row is there and has a value: then the row is to be updated before that. */
+    /** Whether to update before inserting: an upsert that omits a NOT NULL column fails even if the row exists. */
     boolean updatesFirst() {
         return mode == InsertMode.UPSERT && !columns.containsAll(table.rules().required());
     }

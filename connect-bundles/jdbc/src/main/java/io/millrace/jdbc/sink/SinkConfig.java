@@ -14,7 +14,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The sink's options; names and defaults are those that users of JDBC sinks know. */
+/** The sink's settings. Names and defaults follow those of the common JDBC sink connectors. */
 public final class SinkConfig extends AbstractConfig {
 
     enum InsertMode { INSERT, UPSERT, UPDATE }
@@ -26,39 +26,39 @@ public final class SinkConfig extends AbstractConfig {
     static final String OFFSETS_TABLE = "offsets.table.name";
     static final String TRUNCATE = "truncate.enabled";
     static final String NUL_REPLACEMENT = "text.nul.replacement";
-    /** The table that has the offsets, unless somebody calls it otherwise. */
+    /** The default name of the offsets table. */
     public static final String OFFSETS = "millrace_offsets";
     private static final String EXACTLY_ONCE = "exactly-once";
     private static final String AUTO = "auto";
 
     public static final ConfigDef DEFINITION = new ConfigDef()
             .define(URL, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, new DatabaseUrl(), Importance.HIGH,
-                    "Address of the database: jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database, jdbc:sqlite:/path/to/file.db, ...")
+                    "JDBC URL of the database: jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database, jdbc:sqlite:/path/to/file.db, ...")
             .define("connection.user", Type.STRING, "", Importance.HIGH, "User name")
             .define("connection.password", Type.PASSWORD, "", Importance.HIGH, "Password")
             .define(Choice.option("insert.mode", "insert", List.of("insert", "upsert", "update"), Importance.HIGH,
-                    "insert adds rows, upsert adds or replaces by key, update changes rows that exist"))
+                    "insert adds rows, upsert inserts or updates by key, update changes only existing rows"))
             .define(Choice.option("pk.mode", "none", List.of("none", "kafka", "record_key", "record_value"), Importance.HIGH,
-                    "Where the key columns come from: nowhere, topic, partition and offset, the record's key, or its value"))
-            .define("pk.fields", Type.LIST, List.of(), Importance.MEDIUM, "Key columns; empty takes all fields of the record's key")
+                    "Source of the key columns: none, kafka (topic, partition and offset), record_key or record_value"))
+            .define("pk.fields", Type.LIST, List.of(), Importance.MEDIUM, "Key columns; if empty, all fields of the record's key")
             .define("table.name.format", Type.STRING, "${topic}", Importance.MEDIUM, "Name of the table; ${topic} is the record's topic")
-            .define("fields.whitelist", Type.LIST, List.of(), Importance.MEDIUM, "Fields of the value that are written; empty writes all")
+            .define("fields.whitelist", Type.LIST, List.of(), Importance.MEDIUM, "Fields of the value to write; if empty, all fields")
             .define("auto.create", Type.BOOLEAN, false, Importance.MEDIUM, "Create a missing table from the record's schema")
             .define("auto.evolve", Type.BOOLEAN, false, Importance.MEDIUM, "Add missing columns from the record's schema")
-            .define("delete.enabled", Type.BOOLEAN, false, Importance.MEDIUM, "A record without a value deletes its row; needs pk.mode=record_key")
-            .define(TRUNCATE, Type.BOOLEAN, false, Importance.MEDIUM, "A captured TRUNCATE deletes all rows of the topic's table; the capture needs skipped.operations=none")
-            .define(NUL_REPLACEMENT, Type.STRING, null, Importance.LOW, "Replaces the character U+0000, which PostgreSQL cannot store, in texts; empty removes it")
+            .define("delete.enabled", Type.BOOLEAN, false, Importance.MEDIUM, "A tombstone deletes its row; requires pk.mode=record_key")
+            .define(TRUNCATE, Type.BOOLEAN, false, Importance.MEDIUM, "A captured TRUNCATE deletes all rows of the topic's table; the CDC connector needs skipped.operations=none")
+            .define(NUL_REPLACEMENT, Type.STRING, null, Importance.LOW, "Replaces the character U+0000, which PostgreSQL cannot store, in strings; an empty value removes it")
             .define(Choice.option(DELIVERY, AUTO, List.of(AUTO, EXACTLY_ONCE, "at-least-once"), Importance.MEDIUM,
-                    "exactly-once keeps the offsets in the database, in the transactions that write the rows; auto does so for insert.mode=insert, if the database lets it"))
+                    "exactly-once stores the offsets in the database, in the transactions that write the rows; auto does so for insert.mode=insert, if the database permits it"))
             .define(OFFSETS_TABLE, Type.STRING, OFFSETS, new ConfigDef.NonEmptyString(), Importance.LOW,
-                    "Table that has the offsets, with its schema if it is not the connection's; made when it is missing")
-            .define("batch.size", Type.INT, 3000, Range.atLeast(1), Importance.MEDIUM, "Most rows in one statement")
+                    "Table that stores the offsets, as schema.table if it is not in the connection's schema; created if missing")
+            .define("batch.size", Type.INT, 3000, Range.atLeast(1), Importance.MEDIUM, "Maximum number of rows per statement")
             .define("db.timezone", Type.STRING, "UTC", new TimeZoneName(), Importance.MEDIUM,
-                    "Time zone of times that name none, such as 2026-03-01T10:11:12, where the column has one")
+                    "Time zone assumed for values without one, such as 2026-03-01T10:11:12, in columns with a time zone")
             .define("unavailable.value.placeholder", Type.STRING, "__debezium_unavailable_value", new ConfigDef.NonEmptyString(), Importance.LOW,
-                    "What the capture puts where it has no value, as it is set there; such a column keeps what it has")
-            .define("max.retries", Type.INT, 10, Range.atLeast(0), Importance.LOW, "How often a batch is tried again when the database is away")
-            .define("retry.backoff.ms", Type.INT, 3000, Range.atLeast(0), Importance.LOW, "Pause before a batch is tried again, in ms");
+                    "The CDC connector's placeholder for an unavailable value; must match its setting. Such a column keeps its current value")
+            .define("max.retries", Type.INT, 10, Range.atLeast(0), Importance.LOW, "Maximum number of retries of a batch while the database is unavailable")
+            .define("retry.backoff.ms", Type.INT, 3000, Range.atLeast(0), Importance.LOW, "Backoff before a batch is retried, in milliseconds");
 
     public SinkConfig(Map<String, String> properties) {
         super(DEFINITION, properties, false);
@@ -76,21 +76,21 @@ public final class SinkConfig extends AbstractConfig {
         return new Endpoint(URL, getString(URL), getString("connection.user"), getPassword("connection.password").value());
     }
 
-    /** A row that is replaced once more is the same; and whoever sets the group's offsets back to have rows written again gets that. */
+    /** {@code auto} covers only inserts: upserts and updates are idempotent, and rewinding the group rewrites rows. */
     boolean isExactlyOnce() {
         return demandsExactlyOnce() || getString(DELIVERY).equals(AUTO) && insertMode() == InsertMode.INSERT;
     }
 
-    /** Whether somebody asked for it, so that nothing less will do. */
+    /** Whether exactly-once was set explicitly, which rules out a fallback to at-least-once. */
     boolean demandsExactlyOnce() {
         return getString(DELIVERY).equals(EXACTLY_ONCE);
     }
 
-    /** What is wrong between options that are right by themselves, by the option that it is about. */
+    /** Returns the conflicts between individually valid settings, by setting name. */
     public Map<String, String> problems() {
         Map<String, String> problems = new HashMap<>();
         if (getBoolean("delete.enabled") && keyMode() != KeyMode.RECORD_KEY) {
-            problems.put("delete.enabled", "delete.enabled=true needs pk.mode=record_key, since a deletion has nothing but its key");
+            problems.put("delete.enabled", "delete.enabled=true needs pk.mode=record_key, because a tombstone has only a key");
         }
         if (insertMode() != InsertMode.INSERT && keyMode() == KeyMode.NONE) {
             problems.put("pk.mode", "insert.mode=" + getString("insert.mode") + " needs a key: set pk.mode to record_key, record_value or kafka");
@@ -98,13 +98,13 @@ public final class SinkConfig extends AbstractConfig {
         return problems;
     }
 
-    /** An address that nobody can read is refused before anything is started. */
+    /** Rejects a malformed URL before anything starts. */
     private static final class DatabaseUrl implements ConfigDef.Validator {
 
         @Override
         public void ensureValid(String name, Object value) {
             if (value != null && !new Endpoint(name, value.toString(), "", "").isReadable()) {
-                throw new ConfigException(name + " must be like jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db");
+                throw new ConfigException(name + " must have the form jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db");
             }
         }
 

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Schema;
 
-/** SQLite, which takes any value in any column: what is refused elsewhere is refused here by the type that the column was declared with. */
+/** SQLite accepts any value in any column, so the sink itself validates values against the declared column type. */
 final class SqliteDialect extends StandardDialect {
 
-    /** Digits of a decimal number that it keeps where a column is one of numbers. */
+    /** The number of decimal digits that SQLite preserves in a numeric column. */
     private static final int EXACT_DIGITS = 15;
     /** Primary result codes: constraint, too big, mismatch. */
     private static final List<Integer> CODES_OF_RECORDS = List.of(19, 18, 20);
@@ -48,7 +48,7 @@ final class SqliteDialect extends StandardDialect {
         }
     }
 
-    /** By its name, as SQLite itself does, and by the names that it knows nothing of. */
+    /** Maps by type name, following SQLite's affinity rules, plus common names that SQLite does not recognize. */
     @Override
     String typeOf(int jdbcType, String given, int size) {
         String name = given.toLowerCase(Locale.ROOT);
@@ -73,7 +73,7 @@ final class SqliteDialect extends StandardDialect {
         return name.startsWith("date") ? "date" : name.startsWith("time") ? "time without time zone" : name.startsWith("num") || name.startsWith("dec") ? "numeric" : "text";
     }
 
-    /** A number with more digits than a double has stays what it is only as a text. */
+    /** A decimal with more digits than a double can hold stays exact only as text. */
     @Override
     public String declared(String type, Schema schema, int keys) {
         if (type.equals("numeric")) {
@@ -94,7 +94,7 @@ final class SqliteDialect extends StandardDialect {
         return CODES_OF_RECORDS.contains(refused.getErrorCode() & 0xFF) ? Fault.RECORD : Fault.SERVER;
     }
 
-    /** 1 is what is wrong with a statement. */
+    /** Result code 1 (SQLITE_ERROR) means an invalid statement. */
     @Override
     public Fault faultOfDefinition(SQLException refused) {
         return (refused.getErrorCode() & 0xFF) == 1 ? Fault.RECORD : fault(refused);

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** What JDBC tells of a table, in any database. */
+/** Reads a table's metadata through JDBC, for any database. */
 final class StandardCatalogue {
 
-    /** Rows of these are other things than tables and views. */
+    /** Object types that are not user tables or views. */
     private static final Set<String> OTHERS = Set.of("INDEX", "SEQUENCE", "TYPE", "SYSTEM TABLE", "SYSTEM VIEW", "SYSTEM INDEX");
     private static final Set<String> WHOLE_NUMBERS = Set.of("smallint", "integer", "bigint");
 
@@ -32,7 +32,7 @@ final class StandardCatalogue {
         this.dialect = dialect;
     }
 
-    /** @return the table, or null if there is none; one whose name differs only in its case, if there is no better one */
+    /** @return the table, or null if it does not exist; falls back to the upper-case and lower-case name */
     Table find(TableName name) throws SQLException {
         for (UnaryOperator<String> form : List.<UnaryOperator<String>>of(text -> text, text -> text.toUpperCase(Locale.ROOT), text -> text.toLowerCase(Locale.ROOT))) {
             Place place = place(name.schema() == null ? null : form.apply(name.schema()), form.apply(name.table()));
@@ -58,7 +58,7 @@ final class StandardCatalogue {
         return null;
     }
 
-    /** JDBC takes names for patterns. */
+    /** JDBC metadata calls treat names as LIKE patterns. */
     private String escaped(String name) throws SQLException {
         String escape = catalogue.getSearchStringEscape();
         return escape == null || escape.isEmpty() ? name : name.replace(escape, escape + escape).replace("_", escape + "_").replace("%", escape + "%");

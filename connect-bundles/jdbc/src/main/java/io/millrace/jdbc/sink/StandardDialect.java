@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Schema;
 
-/** Any database, in standard SQL: an upsert is an update and, for the rows that it does not find, an insert. */
+/** Any database, in standard SQL. An upsert is an update followed by an insert of the unmatched rows. */
 class StandardDialect implements Dialect {
 
     private static final Pattern THERE = Pattern.compile("already exists|duplicate column|already an object named|name is already used", Pattern.CASE_INSENSITIVE);
@@ -26,7 +26,7 @@ class StandardDialect implements Dialect {
     private final boolean capitals;
     private final ZoneId zone;
 
-    /** @param zone of times that name none */
+    /** @param zone the time zone assumed for values without one */
     StandardDialect(Connection connection, ZoneId zone) throws SQLException {
         this(connection, zone, StandardTypes.of(connection));
     }
@@ -55,27 +55,27 @@ class StandardDialect implements Dialect {
         return false;
     }
 
-    /** Whether what stands before a table's name is what JDBC calls a catalog. */
+    /** Whether the qualifier of a table name is a JDBC catalog rather than a schema. */
     boolean schemasAreCatalogs() {
         return false;
     }
 
-    /** Whether dates and times go as texts. */
+    /** Whether dates and times are bound as strings. */
     boolean takesTexts() {
         return false;
     }
 
-    /** Whether somebody sees each row that is written, or nobody knows. */
+    /** Whether triggers observe each written row; true if that is unknown. */
     boolean isWatched(Connection connection, String schema, String table) throws SQLException {
         return true;
     }
 
-    /** What a column takes, as PostgreSQL calls it. */
+    /** Returns the PostgreSQL type that accepts the same values as the column. */
     String typeOf(int jdbcType, String name, int size) {
         return types.typeOf(jdbcType, name.toLowerCase(Locale.ROOT), size);
     }
 
-    /** Where names are in capitals unless somebody quotes them, people expect to write them without quotes. */
+    /** Upper-cases plain names if the database does so for unquoted ones, so that users need not quote them. */
     @Override
     public final String named(String identifier) {
         return capitals && PLAIN.matcher(identifier).matches() ? identifier.toUpperCase(Locale.ROOT) : identifier;
@@ -118,12 +118,12 @@ class StandardDialect implements Dialect {
         return new PreparedRows(shape, values, update(shape), null);
     }
 
-    /** @return one statement that inserts or updates a row, with a parameter for each column; null if there is none that is right for the table */
+    /** @return a single upsert statement with a parameter per column; null if none is correct for the table */
     String upsert(Shape shape) {
         return null;
     }
 
-    /** A column's value in a statement. */
+    /** Returns the SQL placeholder for a value of this type. */
     String parameter(String type) {
         return "?";
     }
@@ -141,7 +141,7 @@ class StandardDialect implements Dialect {
     }
 
     private Command update(Shape shape) {
-        // A row that has nothing but its key is there or is not.
+        // With only key columns, a no-op update still reveals whether the row exists.
         List<String> changed = shape.changed().isEmpty() ? shape.key().subList(0, 1) : shape.changed();
         String assigned = changed.stream().map(column -> TableName.quote(column) + " = " + parameter(shape.table().columns().get(column))).collect(Collectors.joining(", "));
         return command(shape, "UPDATE " + shape.table().name() + " SET " + assigned + where(shape), Stream.concat(changed.stream(), shape.key().stream()).toList());
@@ -151,7 +151,7 @@ class StandardDialect implements Dialect {
         return shape.key().stream().map(column -> TableName.quote(column) + " = ?").collect(Collectors.joining(" AND ", " WHERE ", ""));
     }
 
-    /** A statement with names in standard quotes, as the driver is to get it. */
+    /** Adapts a statement with ANSI-quoted names to the driver. */
     String forDriver(String sql) {
         return sql;
     }

@@ -10,13 +10,13 @@ import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 
 /**
- * Types of a database beside those of PostgreSQL.
+ * Maps PostgreSQL types to the types of another database.
  *
- * @param declarations what a column is declared as, by PostgreSQL's type
- * @param ofKeys       the same for columns of a key, where it is another; {@code %d} stands for a length
- * @param keyLength    most letters that all columns of a key may have together
- * @param mostDigits   of a decimal number
- * @param mostScale    how many of them may stand behind the point
+ * @param declarations    the declared column type, by PostgreSQL type
+ * @param keyDeclarations overrides for key columns; {@code %d} stands for a length
+ * @param keyLength       the maximum total length of a key's columns, in characters
+ * @param maxPrecision    the maximum precision of a decimal
+ * @param maxScale        the maximum scale of a decimal
  */
 record StandardTypes(Map<String, String> declarations, Map<String, String> ofKeys, int keyLength, int mostDigits, int mostScale) {
 
@@ -24,7 +24,7 @@ record StandardTypes(Map<String, String> declarations, Map<String, String> ofKey
     private static final int LONGEST_TEXT = 4_000;
     private static final int USUAL_DIGITS = 38;
 
-    /** JDBC's types that may take what a type of PostgreSQL's has, best first. */
+    /** The JDBC types that can hold each PostgreSQL type, best first. */
     private static final Map<String, List<Integer>> WANTED = Map.ofEntries(
             Map.entry("smallint", List.of(Types.SMALLINT, Types.INTEGER, Types.NUMERIC)),
             Map.entry("integer", List.of(Types.INTEGER, Types.BIGINT, Types.NUMERIC)),
@@ -39,7 +39,7 @@ record StandardTypes(Map<String, String> declarations, Map<String, String> ofKey
             Map.entry("time", List.of(Types.TIME, Types.VARCHAR)),
             Map.entry("timestamptz", List.of(Types.TIMESTAMP)));
 
-    /** As the driver names them. */
+    /** Builds the mapping from the driver's type metadata. */
     static StandardTypes of(Connection connection) throws SQLException {
         Map<Integer, String> names = new HashMap<>();
         Map<Integer, Integer> sizes = new HashMap<>();
@@ -57,7 +57,7 @@ record StandardTypes(Map<String, String> declarations, Map<String, String> ofKey
         return new StandardTypes(declarations, Map.of("text", text + "(%d)"), 3 * LONGEST_KEY_COLUMN, digits, digits / 2);
     }
 
-    /** @return as what a column is declared; a text if the database has nothing of the kind */
+    /** @return the type to declare the column with; a text type if the database has no equivalent */
     String declared(String type, Schema schema, int keys) {
         String declared = declarations.getOrDefault(type, declarations.get("text"));
         if (type.equals("numeric") && !declared.contains("(")) {
@@ -78,15 +78,15 @@ record StandardTypes(Map<String, String> declarations, Map<String, String> ofKey
     }
 
     /**
-     * @param name in small letters, as the driver has it
-     * @param size letters, digits or bits
-     * @return PostgreSQL's type that takes the same values
+     * @param name the driver's type name in lower case
+     * @param size the size in characters, digits or bits
+     * @return the PostgreSQL type that accepts the same values
      */
     String typeOf(int jdbcType, String name, int size) {
         if (name.equals("uuid") || name.equals("json")) {
             return name;
         }
-        // An unsigned number needs more room.
+        // An unsigned type needs the next wider type.
         boolean unsigned = name.contains("unsigned");
         return switch (jdbcType) {
             case Types.BOOLEAN -> "boolean";

@@ -6,23 +6,24 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a table does with its rows besides storing them, as far as it decides which of them may go into one statement.
+ * A table's defaults, constraints and triggers, as far as they determine which rows may share a statement.
  *
- * @param filled    columns that get a value where none is given: from a default, or from a sequence
- * @param numbered  those of them whose value is the next one of a sequence, so that it depends on the rows' order
- * @param fixed     columns whose value from a sequence nobody may change later
- * @param computed  columns that the table computes from others, and that nobody may write
- * @param required  columns that refuse null and have no default
- * @param exact     columns whose values are equal if and only if they are equal as Java has them
- * @param unique    columns of each unique index; null stands for an expression, a condition or an exclusion
- * @param watched   whether triggers see each row, or the rows go to a view or a foreign table, whose rules are not known
- * @param conflicts whether the indexes are known that {@code ON CONFLICT} may name
- * @param rewritten whether PostgreSQL has rules for its inserts or updates
+ * @param defaulted       columns that get a default or a sequence value if none is given
+ * @param sequenced       those defaulted from a sequence, so that their value depends on the row order
+ * @param alwaysIdentity  identity columns that cannot be updated ({@code GENERATED ALWAYS})
+ * @param computed        generated columns, which cannot be written
+ * @param required        NOT NULL columns without a default
+ * @param exact           columns whose values are equal in the database if and only if they are equal in Java
+ * @param unique          the columns of each unique index; null for an expression, partial or exclusion index
+ * @param mayHaveTriggers whether triggers see each row, or the target is a view or foreign table
+ *                        whose behaviour is unknown
+ * @param indexesKnown    whether the indexes that {@code ON CONFLICT} may name are known
+ * @param hasRewriteRules whether PostgreSQL has rules for the table's inserts or updates
  */
 record TableRules(Set<String> filled, Set<String> numbered, Set<String> fixed, Set<String> computed, Set<String> required, Set<String> exact,
         List<Set<String>> unique, boolean watched, boolean conflicts, boolean rewritten) {
 
-    /** Without any rule yet. */
+    /** Creates an instance with empty column sets, to be filled by the caller. */
     static TableRules empty(boolean watched, boolean conflicts) {
         return empty(watched, conflicts, false);
     }
@@ -37,12 +38,12 @@ record TableRules(Set<String> filled, Set<String> numbered, Set<String> fixed, S
         }
     }
 
-    /** Whether two rows of different keys never have to do with each other, and nobody sees what a later record of the same key writes over. */
+    /** Whether rows with different keys are independent, and no trigger sees a row that a later one overwrites. */
     boolean onlyKeyMatters(List<String> key) {
         return !watched && isOnlyUnique(key);
     }
 
-    /** Whether a row can clash with another one in nothing but the key. */
+    /** Whether the key is the only unique constraint on which rows can conflict. */
     boolean isOnlyUnique(List<String> key) {
         return unique.stream().allMatch(columns -> columns != null && columns.size() == key.size() && columns.containsAll(key));
     }

@@ -12,9 +12,9 @@ import java.util.Map;
 public final class Targets {
 
     private static final Map<String, String> POSTGRES = Map.of("connectTimeout", "5", "loginTimeout", "10", "tcpKeepAlive", "true",
-            // A server that is frozen keeps its connections, so that nothing else tells.
+            // A frozen server keeps its connections open, so only a timeout detects it.
             "socketTimeout", "30", "ApplicationName", "millrace-jdbc");
-    /** Of both drivers; in milliseconds. */
+    /** For both the MySQL and the MariaDB driver. Times are in milliseconds. */
     private static final Map<String, String> MYSQL = Map.of("connectTimeout", "5000", "tcpKeepAlive", "true", "socketTimeout", "30000", "tinyInt1isBit", "false",
             "rewriteBatchedStatements", "true");
     /** In milliseconds: how long a write waits for that of another connection. */
@@ -22,7 +22,7 @@ public final class Targets {
 
     private Targets() {}
 
-    /** @return a connection without autocommit, in the time zone that the options say */
+    /** @return a connection without autocommit, in the configured time zone */
     public static Connection connect(SinkConfig config) throws SQLException {
         return connect(config, DriverPlugins.NONE);
     }
@@ -45,7 +45,10 @@ public final class Targets {
         }
     }
 
-    /** The driver gives the session the machine's time zone. A server that knows how to is to end a statement whose client is gone, and with it its locks. */
+    /**
+     * Overrides the session time zone, which the driver takes from the JVM. If the server supports it, also makes it
+     * cancel the statement of a disconnected client and release its locks.
+     */
     private static void prepare(Connection connection, String zone) throws SQLException {
         try (PreparedStatement settings = connection.prepareStatement("""
                 SELECT set_config('TimeZone', ?, false), (SELECT set_config(name, '10s', false) FROM pg_settings

@@ -10,7 +10,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one transaction at a time on a thread of its own. Whoever begins one touches nothing that it uses until {@link #await} has returned. */
+/** Runs one transaction at a time in the background. Do not touch its state until {@link #await} has returned. */
 final class Transactions {
 
     private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
@@ -29,7 +29,7 @@ final class Transactions {
         thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name(name).factory());
     }
 
-    /** What it throws is what {@link #await} returns. */
+    /** Starts the transaction. {@link #await} returns its exception. */
     void begin(Transaction transaction) {
         running = thread.submit(() -> {
             try {
@@ -54,13 +54,13 @@ final class Transactions {
             return running.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ConnectException("interrupted while the database writes", e);
+            throw new ConnectException("interrupted while waiting for a database write", e);
         } catch (java.util.concurrent.ExecutionException e) {
             return new SQLException(e.getCause().toString(), e.getCause());
         }
     }
 
-    /** Ends the thread, and what it waits for. */
+    /** Stops the thread. Aborts the connection if the transaction does not finish in time. */
     void close(Connection used) {
         thread.shutdown();
         try {
@@ -70,7 +70,7 @@ final class Transactions {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (SQLException e) {
-            LOG.debug("ending a transaction", e);
+            LOG.debug("cannot abort the transaction", e);
         }
     }
 }

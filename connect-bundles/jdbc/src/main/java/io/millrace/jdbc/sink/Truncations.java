@@ -11,7 +11,7 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.SinkRecord;
 
-/** Decides what a captured {@code TRUNCATE} does to the table of its topic. For one thread. */
+/** Decides what a captured {@code TRUNCATE} does to the table of its topic. Not thread-safe. */
 final class Truncations {
 
     private static final int MOST_WARNINGS = 50;
@@ -38,7 +38,7 @@ final class Truncations {
         }
         int partitions = partitionCounts.applyAsInt(record.originalTopic());
         if (partitions > 1) {
-            throw new DataException("it is a TRUNCATE, which has no order with the records in the other " + (partitions - 1) + " partition(s) of its topic and could delete newer rows;"
+            throw new DataException("it is a TRUNCATE, which is not ordered relative to the records in the other " + (partitions - 1) + " partition(s) of its topic and could delete newer rows;"
                     + " use a topic with one partition, or set " + SinkConfig.TRUNCATE + "=false");
         }
         return new Row(record, Map.of(), null, Row.Origin.TRUNCATE);

@@ -5,24 +5,24 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Sends runs to the server, those of the same shape in a row together. */
+/** Sends runs to the server, grouping consecutive runs of the same shape. */
 final class Writer {
 
-    /** A stream's end is a pause for the server, and its length costs no memory. */
+    /** Streams can be long: their length costs no memory, and ending one stalls the server. */
     private static final int MOST_STREAMED = 20_000;
 
     private final int batchSize;
     private final boolean demanded;
     private int mostRows;
 
-    /** @param demanded whether the user has named the size */
+    /** @param explicitBatchSize whether the user set the batch size */
     Writer(int batchSize, boolean demanded) {
         this.demanded = demanded;
         this.batchSize = batchSize;
         mostRows = batchSize;
     }
 
-    /** Waits for an answer after fewer rows from here on. @return after how many */
+    /** Reduces the number of rows per round trip and returns the new limit. */
     int slowDown() {
         mostRows = Math.max(1, mostRows / 4);
         return mostRows;
@@ -52,7 +52,7 @@ final class Writer {
         }
     }
 
-    /** Drivers put the statement before what the server said, with all values of the batch. */
+    /** Unwraps the server's error. Drivers prefix it with the statement and all values of the batch. */
     private static SQLException plain(BatchUpdateException batch) {
         SQLException said = batch.getNextException();
         return said != null ? said : batch.getCause() instanceof SQLException cause ? cause : batch;

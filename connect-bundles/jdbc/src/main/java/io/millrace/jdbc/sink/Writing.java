@@ -24,21 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one task writes, over one connection. A small batch is in the tables when {@link #put} returns, unless it follows a large one. Of large ones the database
- * writes some while the next are read; these are kept here until they are written, and whatever the database cannot take now, for a reason that is not in its records,
- * is tried again. For one thread.
+ * Writes one task's records over one connection. A small batch is committed when {@link #put} returns, unless it
+ * follows a large one. Large batches are pipelined: one is written while the next is converted, and each is buffered
+ * until it is committed. Failures that the records did not cause are retried. Not thread-safe.
  */
 public final class Writing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Writing.class);
 
-    /** Far from the time after which a server counts as away. */
+    /** Far below the timeout after which a server is considered unreachable. */
     private static final long QUICK_NANOS = 5_000_000_000L;
-    /** From here on there is more to come, and whoever writes it sooner is better off than who is told at once. */
+    /** A batch of this size indicates a backlog, so throughput matters more than a synchronous result. */
     private static final int MANY = 500;
-    /** How long what was taken waits for further records. */
+    /** How long buffered records wait for more. */
     private static final long LINGER_MS = 50;
-    /** Rows of this size are worth the memory of one batch only. */
+    /** Rows of this size are not pipelined, which limits the memory to one batch. */
     private static final int LARGE_ROW = 4_000;
 
     private final SinkConfig config;
@@ -49,23 +49,23 @@ public final class Writing {
     private final Truncations truncations;
     private final Writer writer;
     private final Transactions transactions;
-    /** Of the batch that is being written; each is reported once, however often the batch is tried. */
+    /** Rejected records of the current batch. Each is reported once, however often the batch is retried. */
     private final Set<SinkRecord> reported = Collections.newSetFromMap(new IdentityHashMap<>());
     private Dialect dialect;
     private Changes changes;
     private Connection connection;
-    /** Null until the first batch, and where each record is written at least once. */
+    /** Null until the first batch, and with at-least-once delivery. */
     private Positions positions;
     private boolean decided;
     private int failures;
-    /** How often the catalogue and the positions were forgotten. */
+    /** Incremented whenever the cached table metadata and offsets are invalidated. */
     private int readings;
-    /** What has been taken and is being written, or was refused; and what comes behind it. */
+    /** The batch that is being written or has failed, and the one queued behind it. */
     private Batch begun;
     private Batch waiting;
     private boolean lastWasLarge;
 
-    /** @param topicIds tells a topic from a later one of the same name */
+    /** @param topicIds maps a topic name to an id that changes when the topic is recreated */
     public Writing(Map<String, String> properties, SinkTaskContext context, UnaryOperator<String> topicIds, DriverPlugins drivers, ToIntFunction<String> partitionCounts) {
         this.config = new SinkConfig(properties);
         this.drivers = drivers;
@@ -77,17 +77,17 @@ public final class Writing {
         this.transactions = new Transactions("jdbc-sink-" + connector);
     }
 
-    /** What the operator should know although the task runs. */
+    /** Returns warnings for the task's status. */
     public List<String> warnings() {
         return truncations.warnings();
     }
 
-    /** The partitions come to this task. */
+    /** Called when partitions are assigned. */
     public void opened(Collection<TopicPartition> partitions) {
         forget(partitions);
     }
 
-    /** The partitions leave it, after a {@link #flush}; what that could not write comes to somebody else. */
+    /** Called after a {@link #flush} when partitions are revoked. Their new owner gets the unwritten records. */
     public void closed(Collection<TopicPartition> partitions) {
         transactions.await();
         for (Batch batch : new Batch[] {begun, waiting}) {
@@ -103,21 +103,21 @@ public final class Writing {
         if (positions != null) {
             positions.forget(partitions);
         }
-        // What waits was made of records that may be others' by now.
+        // The queued batch may contain records of partitions that another task now owns.
         readings++;
     }
 
     /**
-     * Takes a batch.
+     * Writes or buffers a batch.
      *
-     * @throws RetriableException if the same records are to be given again
+     * @throws RetriableException if the same records must be redelivered
      */
     public void put(Collection<SinkRecord> records) {
         if (records.isEmpty()) {
             settle();
             return;
         }
-        // Each fetch ends with a small batch. To wait for that one would have the database and this thread take turns.
+        // Each fetch ends with a small batch. Writing it synchronously would stall the pipeline.
         boolean flows = records.size() >= MANY || lastWasLarge && begun != null;
         lastWasLarge = records.size() >= MANY;
         Batch batch = flows ? read(records) : null;
@@ -142,7 +142,7 @@ public final class Writing {
         context.timeout(LINGER_MS);
     }
 
-    /** @return null if the records are better written alone */
+    /** @return null if the records must be written synchronously */
     private Batch read(Collection<SinkRecord> records) {
         try {
             connect();
@@ -152,7 +152,7 @@ public final class Writing {
             Batch batch = new Batch(rest.records(), changes.of(this::idle, rest.records(), refusals), rest.ends(), reading);
             return refusals.all().isEmpty() ? batch : null;
         } catch (SQLException e) {
-            // Whatever it is, it happens again.
+            // The synchronous write runs into the same error and handles it.
             return null;
         }
     }
@@ -163,7 +163,7 @@ public final class Writing {
         return connection;
     }
 
-    /** Whatever goes wrong is found when the batch is settled: its records have been taken. */
+    /** Starts writing the queued batch. Errors surface when it is awaited, because its records were accepted. */
     private void begin() {
         Batch next = waiting;
         waiting = null;
@@ -172,7 +172,7 @@ public final class Writing {
         boolean stale = used == null || next.reading() != readings;
         transactions.begin(() -> {
             if (stale) {
-                throw new SQLException("the table or its positions may be others by now");
+                throw new SQLException("the table metadata or the stored offsets may have changed");
             }
             writer.write(used, Run.ofTables(next.changes()));
             if (positions != null) {
@@ -182,7 +182,7 @@ public final class Writing {
         });
     }
 
-    /** Waits until all is written that was taken. */
+    /** Waits until all buffered records are written. */
     private void settle() {
         settleBegun();
         if (waiting != null) {
@@ -205,7 +205,7 @@ public final class Writing {
         begun = null;
     }
 
-    /** Readies the connection for another try, or gives it up. */
+    /** Rolls back for a retry, or closes the connection if that fails. */
     private void recover(SQLException failure) {
         slowDownAfter(failure);
         try {
@@ -217,18 +217,18 @@ public final class Writing {
         }
     }
 
-    /** @return whether all that was taken is written; what is not is tried again with the next batch */
+    /** @return whether all buffered records are written; the rest is retried with the next batch */
     public boolean flush() {
         try {
             settle();
             return true;
         } catch (RuntimeException e) {
-            LOG.debug("what was taken is not written yet", e);
+            LOG.debug("buffered records are not written yet", e);
             return false;
         }
     }
 
-    /** Writes records, and is done when they are committed. */
+    /** Writes the records and returns when they are committed. */
     private void complete(Collection<SinkRecord> records) {
         if (records.isEmpty()) {
             return;
@@ -259,14 +259,14 @@ public final class Writing {
         ErrantRecordReporter reporter = context.errantRecordReporter();
         Refusals refusals = new Delivery(dialect, changes, writer, reporter != null, (written, refused) -> commit(written, refused, rest)).write(connection, rest.records());
         if (positions == null) {
-            // After the commit, so that a batch that is given again reports its bad records once.
+            // Report after the commit, so that a redelivered batch reports its bad records only once.
             refusals.all().forEach(refusal -> reporter.report(refusal.record(), refusal.problem()));
         } else {
             positions.stored(rest.ends());
         }
     }
 
-    /** Nobody gives a record again that the positions have passed: one that is left out must have been reported before. */
+    /** Records below the stored offsets are never written again, so rejected ones are reported before the commit. */
     private void commit(Connection written, Refusals refusals, Positions.Rest rest) throws SQLException {
         if (positions != null) {
             report(refusals);
@@ -285,9 +285,9 @@ public final class Writing {
                     }
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
-                    throw new ConnectException("interrupted while a refused record was reported", e);
+                    throw new ConnectException("interrupted while reporting a rejected record", e);
                 } catch (ExecutionException e) {
-                    throw new ConnectException("a refused record cannot be reported: " + e.getCause().getMessage(), e.getCause());
+                    throw new ConnectException("cannot report a rejected record: " + e.getCause().getMessage(), e.getCause());
                 }
             }
         }
@@ -308,13 +308,13 @@ public final class Writing {
                 decided = true;
             }
         } catch (SQLException | RuntimeException e) {
-            // Nobody may write over it who does not know yet whether the offsets go there, too.
+            // The connection must not be used until it is known whether offsets are stored in the database.
             disconnect();
             throw e;
         }
     }
 
-    /** @return null if the offsets cannot be kept in the database, and nobody demands it */
+    /** @return null for at-least-once delivery, including the fallback when the offsets table is unusable */
     private Positions positions() throws SQLException {
         if (!config.isExactlyOnce()) {
             return null;
@@ -325,7 +325,7 @@ public final class Writing {
             if (config.demandsExactlyOnce()) {
                 throw e;
             }
-            LOG.warn("connector {} may write records again after a crash: {}", connector, e.getMessage());
+            LOG.warn("connector {} may write duplicates after a crash: {}", connector, e.getMessage());
             return null;
         }
     }
@@ -335,26 +335,26 @@ public final class Writing {
         slowDownAfter(e);
         if (failures++ >= config.getInt("max.retries")) {
             failures = 0;
-            return new ConnectException("cannot write " + records + " records to " + address + ", which are kept: " + e.getMessage(), e);
+            return new ConnectException("cannot write " + records + " records to " + address + "; no record is skipped: " + e.getMessage(), e);
         }
         context.timeout(config.getInt("retry.backoff.ms"));
-        return new RetriableException("the database at " + address + " is away or does not take records now: " + e.getMessage() + "; they are kept, try "
+        return new RetriableException("the database at " + address + " is unreachable or not accepting writes: " + e.getMessage() + "; no record is skipped, retry "
                 + failures + " of " + config.getInt("max.retries"), e);
     }
 
     private void slowDownAfter(SQLException failure) {
         if (failure.getCause() instanceof SocketTimeoutException) {
-            LOG.warn("the database at {} did not answer in time; {} rows are sent at once until it is quick again", config.endpoint().address(), writer.slowDown());
+            LOG.warn("the database at {} did not respond in time; sending at most {} rows per round trip until it recovers", config.endpoint().address(), writer.slowDown());
         }
     }
 
-    /** Ends the transaction, too. It cannot hide why that is done. */
+    /** Also ends the transaction. Never throws, so that it cannot mask the original error. */
     private void disconnect() {
         if (connection != null) {
             try {
                 connection.close();
             } catch (SQLException e) {
-                LOG.debug("closing the connection", e);
+                LOG.debug("cannot close the connection", e);
             }
             connection = null;
         }
@@ -367,17 +367,17 @@ public final class Writing {
         readings++;
     }
 
-    /** Gives up what is not written. */
+    /** Discards unwritten records. */
     public void close() {
         transactions.close(connection);
         disconnect();
     }
 
     /**
-     * Has a connector that does not run begin where its consumer group says.
+     * Deletes a stopped connector's offsets from the database, so that it resumes from its consumer group's offsets.
      *
-     * @param partitions none stands for all
-     * @throws ConnectException if the database cannot be asked, while the offsets in it count
+     * @param partitions empty means all
+     * @throws ConnectException if the database is unreachable and delivery is exactly-once
      */
     public static void reset(Map<String, String> properties, Collection<TopicPartition> partitions) {
         SinkConfig config = new SinkConfig(properties);
@@ -387,11 +387,11 @@ public final class Writing {
                 Positions.reset(connection, table, properties.getOrDefault("name", ""), partitions);
             }
         } catch (SQLException e) {
-            String problem = "the offsets in the database at " + config.endpoint().address() + " are not changed: " + e.getMessage();
+            String problem = "cannot reset the offsets in the database at " + config.endpoint().address() + ": " + e.getMessage();
             if (config.isExactlyOnce()) {
                 throw new ConnectException(problem, e);
             }
-            LOG.warn("connector {}: {}; they count if it is set to delivery=exactly-once", properties.get("name"), problem);
+            LOG.warn("connector {}: {}; they will apply if it is switched to delivery=exactly-once", properties.get("name"), problem);
         }
     }
 }

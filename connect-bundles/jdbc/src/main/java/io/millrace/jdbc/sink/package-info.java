@@ -1,2 +1,2 @@
-/** Writes records into tables of whatever database, each batch in one transaction with its offsets. */
+/** Writes records to the tables of any database, each batch in one transaction with its offsets. */
 package io.millrace.jdbc.sink;

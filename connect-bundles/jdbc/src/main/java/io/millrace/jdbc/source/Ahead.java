@@ -17,16 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads pages of a large table before anybody asks for them, over connections of its own: by ranges of the key, side by side, if that is one whole number, else one page
- * ahead. They are handed out in the order of the keys, so that the last row's key tells how far the table was read. For one thread.
+ * Prefetches pages of a large table over separate connections. With a single integer key it reads key ranges in
+ * parallel; otherwise it reads one page ahead. Pages are returned in key order, so the last row's key is a valid
+ * offset. Not thread-safe.
  */
 final class Ahead implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Ahead.class);
     private static final Set<Integer> WHOLE_NUMBERS = Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
-    /** After so many full pages there may be many more, and other connections pay. */
+    /** After this many full pages, many more are likely and extra connections pay off. */
     private static final int WORTH_WHILE = 3;
-    /** As many as a {@code long} surely has. */
+    /** The number of digits that always fits in a {@code long}. */
     private static final int MOST_DIGITS = 18;
 
     private final SourceConfig config;
@@ -35,13 +36,13 @@ final class Ahead implements AutoCloseable {
     private final Connections connections;
     private final Semaphore turn;
     private final Deque<Part> parts = new ArrayDeque<>();
-    /** Connections that nobody reads over now. */
+    /** Connections that are not in use. */
     private final ConcurrentLinkedQueue<Helper> idle = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Connection> open = new ConcurrentLinkedQueue<>();
     private ExecutorService threads;
-    /** Full ones that were read one after the other. */
+    /** The number of consecutive full pages read. */
     private int pages;
-    /** How many numbers have as many rows as a page, by the last ones. */
+    /** The estimated width of a key range that fills one page, based on recent pages. */
     private long width;
 
     /** @param to the last key; the page may end before it */
@@ -49,7 +50,7 @@ final class Ahead implements AutoCloseable {
 
     private record Helper(Connection connection, Dialect dialect, Pages pages) {}
 
-    /** @param turn of those tables that are read over one connection one at a time is read ahead */
+    /** @param permit shared by a task's tables, so that only one of them reads ahead at a time */
     Ahead(SourceConfig config, Origin origin, Plan plan, Connections connections, Semaphore turn) {
         this.config = config;
         this.origin = origin;
@@ -58,13 +59,13 @@ final class Ahead implements AutoCloseable {
         this.turn = turn;
     }
 
-    /** Whether a page is being read that {@link #next} gives. */
+    /** Whether a prefetch is pending for {@link #next}. */
     boolean isBegun() {
         return !parts.isEmpty();
     }
 
     /**
-     * Begins to read what comes behind a page.
+     * Starts prefetching the rows after a page.
      *
      * @param bound the last key that may be read
      */
@@ -133,7 +134,7 @@ final class Ahead implements AutoCloseable {
         return new Helper(connection, dialect, new Pages(config, origin, plan, dialect, connections));
     }
 
-    /** Waits for the next page that has rows, if there is one, and begins to read others. */
+    /** Waits for the next non-empty page, if there is one, and starts further prefetches. */
     Pages.Page next(List<String> bound) throws SQLException {
         Pages.Page page = take(bound);
         while (page.rows().isEmpty() && page.more()) {
@@ -147,7 +148,7 @@ final class Ahead implements AutoCloseable {
         Pages.Page page = await(part.page());
         int rows = page.rows().size();
         boolean ranges = inRanges(part.to(), bound.getFirst());
-        // Keys without gaps fill a page exactly: nothing is left of such a range, and its width is right.
+        // Gapless keys fill a page exactly: the range is exhausted and its width is right.
         if (page.more() && !(ranges && number(page.rows().getLast().position()) == Long.parseLong(part.to()))) {
             List<String> last = page.rows().getLast().position();
             parts.addFirst(new Part(part.to(), read(last, part.to())));
@@ -166,7 +167,7 @@ final class Ahead implements AutoCloseable {
             return page.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SQLException("interrupted while rows are read", e);
+            throw new SQLException("interrupted while reading rows", e);
         } catch (ExecutionException e) {
             switch (e.getCause()) {
                 case SQLException refused -> throw refused;
@@ -177,7 +178,7 @@ final class Ahead implements AutoCloseable {
         }
     }
 
-    /** Gives up what was begun; it can be gone on from the last page that was handed out. */
+    /** Cancels pending prefetches. Reading can resume after the last page returned. */
     @Override
     public void close() {
         pages = 0;
@@ -191,19 +192,19 @@ final class Ahead implements AutoCloseable {
         }
     }
 
-    /** Ends what is being read. Any thread may do so. */
+    /** Aborts running queries. May be called from any thread. */
     void abort() {
         for (Connection connection = open.poll(); connection != null; connection = open.poll()) {
             abort(connection);
         }
     }
 
-    /** Closing waits for a statement that runs, and not every driver can end one. */
+    /** Closes in the background: closing waits for a running statement, and not every driver can abort one. */
     private static void abort(Connection connection) {
         try {
             connection.abort(Runnable::run);
         } catch (SQLException | RuntimeException e) {
-            LOG.debug("ending a statement", e);
+            LOG.debug("cannot abort the statement", e);
         }
         Thread.startVirtualThread(() -> Reading.closeQuietly(connection));
     }

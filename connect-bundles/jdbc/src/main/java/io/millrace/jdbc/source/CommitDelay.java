@@ -4,13 +4,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Stands for the writers of a database that does not tell who they are. Whoever has a lower key than one that can be seen got it before, so that its transaction was open
- * by then; if none lasts longer than the delay, all of them have ended when it is over. Has no clock.
+ * Approximates the open transactions of a database that does not expose them. A transaction with a lower key than a
+ * visible row was already open when that row was seen. If no transaction outlasts the delay, all such transactions have
+ * ended after it. Has no clock.
  */
 final class CommitDelay {
 
     private final long delayNanos;
-    /** When each look's writers have ended, by its number. */
+    /** For each poll, the time by which the transactions open at that poll have ended. */
     private final Map<String, Long> ends = new TreeMap<>();
     private long looks;
 
@@ -18,21 +19,21 @@ final class CommitDelay {
         this.delayNanos = delayMs * 1_000_000;
     }
 
-    /** Those that are open now, as one. */
+    /** Returns one entry that stands for all currently open transactions. */
     Map<String, String> writers(long nowNanos) {
         if (delayNanos == 0) {
             return Map.of();
         }
-        String name = "look " + looks++;
+        String name = "poll " + looks++;
         ends.put(name, nowNanos + delayNanos);
-        return Map.of(name, "transactions that are younger than " + delayNanos / 1_000_000 + " ms");
+        return Map.of(name, "transactions younger than " + delayNanos / 1_000_000 + " ms");
     }
 
-    /** Those that may not have ended. */
+    /** Returns the entries whose transactions may still be open. */
     Map<String, String> running(long nowNanos) {
         ends.values().removeIf(end -> end - nowNanos <= 0);
         Map<String, String> running = new TreeMap<>();
-        ends.keySet().forEach(name -> running.put(name, "transactions that may not have ended"));
+        ends.keySet().forEach(name -> running.put(name, "transactions that may still be open"));
         return running;
     }
 }

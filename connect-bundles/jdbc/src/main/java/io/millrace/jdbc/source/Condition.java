@@ -3,12 +3,12 @@ package io.millrace.jdbc.source;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A part of a {@code WHERE}, with its parameters in their order. */
+/** A fragment of a {@code WHERE} clause with its parameters in order. */
 record Condition(String sql, List<Parameter> parameters) {
 
     static final Condition NONE = new Condition("", List.of());
 
-    /** @param value as an offset has it */
+    /** @param value in the format stored in offsets */
     record Parameter(Key key, String value) {}
 
     static Condition of(String sql) {
@@ -24,7 +24,7 @@ record Condition(String sql, List<Parameter> parameters) {
         return new Condition(sql + " AND " + other.sql, all);
     }
 
-    /** With the word before it, if there is any. */
+    /** Returns the full {@code WHERE} clause, or an empty string if there is no condition. */
     String where() {
         return sql.isEmpty() ? "" : " WHERE " + sql;
     }

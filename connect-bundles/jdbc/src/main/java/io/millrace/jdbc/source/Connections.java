@@ -3,12 +3,12 @@ package io.millrace.jdbc.source;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Where the database is. */
+/** Opens connections to the source database. */
 public interface Connections {
 
     /** @return a connection without autocommit, for the caller to close */
     Connection open() throws SQLException;
 
-    /** The address as it may be shown: without a password. */
+    /** Returns the URL without credentials, safe to display. */
     String address();
 }

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What is asked of a database, in standard SQL and with what JDBC itself knows. */
+/** The source's queries for any database, using standard SQL and JDBC metadata. */
 class Dialect {
 
     private static final Set<String> LIMITING = Set.of("PostgreSQL", "MySQL", "MariaDB", "SQLite", "H2");
@@ -44,7 +44,7 @@ class Dialect {
         String product = connection.getMetaData().getDatabaseProductName();
         this.limits = LIMITING.contains(product);
         this.sortsEnumsByIndex = product.equals("MySQL") || product.equals("MariaDB");
-        // SQLite has one writer at a time, who takes the next number.
+        // SQLite has one writer at a time, so ids are committed in order.
         boolean inTurn = product.equals("SQLite") && !config.mode().hasTime();
         this.delay = new CommitDelay(inTurn ? 0 : config.getLong(SourceConfig.COMMIT_DELAY));
     }
@@ -57,12 +57,12 @@ class Dialect {
         };
     }
 
-    /** @return what keeps the server from being read in this mode, with the mend; null if nothing does */
+    /** @return why the server cannot be read in this mode, and the fix; null if it can */
     String problem(Connection connection) throws SQLException {
         return null;
     }
 
-    /** @return why a column's numbers do not grow from row to row, with the mend; null if nothing is known against it */
+    /** @return why the column's values may not increase monotonically, and the fix; null if no cause is known */
     String disorder(Connection connection, TableId table, Key number) throws SQLException {
         return null;
     }
@@ -75,11 +75,11 @@ class Dialect {
         return (table.catalog() == null ? "" : quoted(table.catalog()) + ".") + (table.schema() == null ? "" : quoted(table.schema()) + ".") + quoted(table.table());
     }
 
-    /** All that is there to be read, of the types, schemas and catalogs that the options name. */
+    /** Lists the readable tables of the configured types, schemas and catalogs. */
     List<TableId> tables(Connection connection) throws SQLException {
         List<TableId> tables = new ArrayList<>();
         DatabaseMetaData catalogue = connection.getMetaData();
-        // H2 and others call a plain table so.
+        // H2 and others use this name for a plain table.
         List<String> types = new ArrayList<>(config.getList("table.types"));
         if (types.contains("TABLE")) {
             types.add("BASE TABLE");
@@ -106,7 +106,7 @@ class Dialect {
         return List.copyOf(columns.values());
     }
 
-    /** Columns or expressions with which an index begins. */
+    /** Returns the leading column or expression of each index. */
     final List<String> indexed(Connection connection, TableId table) throws SQLException {
         List<String> columns = new ArrayList<>();
         try (ResultSet row = connection.getMetaData().getIndexInfo(table.catalog(), table.schema(), table.table(), false, true)) {
@@ -119,7 +119,7 @@ class Dialect {
         return columns;
     }
 
-    /** @param count how many columns of the result are the table's */
+    /** @param count the number of result columns that belong to the table */
     List<ColumnForm> forms(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
         return StandardForms.of(result, count);
     }
@@ -141,19 +141,19 @@ class Dialect {
         return plain;
     }
 
-    /** A key as a column of a result, from which {@link #read} takes it. */
+    /** Returns the select-list expression from which {@link #read} reads the key. */
     String selected(Key key) {
         return key.expression();
     }
 
-    /** A key's value as an offset has it, from which {@link #bind} takes it. */
+    /** Reads a key's value in the format that offsets store and {@link #bind} accepts. */
     String read(ResultSet row, int column, Key key) throws SQLException {
         return switch (key.jdbcType()) {
             case Types.TIMESTAMP -> Objects.toString(WallClock.read(row, column), null);
             case Types.TIMESTAMP_WITH_TIMEZONE -> Objects.toString(row.getObject(column, OffsetDateTime.class), null);
             case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB, Types.BIT -> key.isBinary() ? BinaryPosition.of(row.getBytes(column)) : row.getString(column);
             case Types.REAL -> {
-                // The nearest double of the printed digits is another number than the column has.
+                // Parsing the float's printed digits as a double would not give the column's value.
                 float number = row.getFloat(column);
                 yield row.wasNull() ? null : Double.toString(number);
             }
@@ -187,7 +187,7 @@ class Dialect {
         return "?";
     }
 
-    /** Rows behind a position, which may have less columns than the order. */
+    /** Matches the rows after a position, which may have fewer columns than the sort key. */
     Condition behind(List<Key> keys, List<String> position) {
         List<Parameter> parameters = new ArrayList<>();
         List<String> ways = new ArrayList<>();
@@ -202,7 +202,7 @@ class Dialect {
         return new Condition(ways.stream().collect(Collectors.joining(" OR ", "(", ")")), parameters);
     }
 
-    /** Rows whose time is over: one in the future would hide all that come before it, and one of the present may get others of the same time. */
+    /** Matches past timestamps. A future one would hide all earlier rows, and more rows may get the current one. */
     Condition past(Key time) {
         Instant latest = Instant.now().minusMillis(delayMs(time));
         return new Condition(time.expression() + " <= " + parameter(time), List.of(new Parameter(time, text(latest, time))));
@@ -212,25 +212,25 @@ class Dialect {
         return Math.max(time.lastsMs(), config.getLong("timestamp.delay.interval.ms"));
     }
 
-    /** A point in time as an offset has it. */
+    /** Formats an instant as offsets store it. */
     String text(Instant time, Key key) {
         return key.jdbcType() == Types.TIMESTAMP_WITH_TIMEZONE ? time.toString() : time.atZone(config.zone()).toLocalDateTime().toString();
     }
 
-    /** The end of a statement that needs that many rows only; empty if the database may not know such an end. */
+    /** Returns a {@code LIMIT} clause, or an empty string if the database may not support one. */
     final String limit(int rows) {
         return limits ? " LIMIT " + rows : "";
     }
 
     /**
-     * Transactions that may have a key for a row that nobody sees yet, with something that tells a person who they are. Called in the transaction that has just
-     * looked for the highest key.
+     * Returns the transactions that may hold the key of an uncommitted row, each with a description for the log. Called
+     * in the transaction that has just queried the highest key.
      */
     Map<String, String> writers(Connection connection) throws SQLException {
         return delay.writers(System.nanoTime());
     }
 
-    /** All transactions that have not ended, under the names that they have in {@link #writers}. */
+    /** Returns all open transactions, with the same ids as {@link #writers}. */
     Map<String, String> running(Connection connection) throws SQLException {
         return delay.running(System.nanoTime());
     }

@@ -9,19 +9,19 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * A column by which rows are put in order, or an expression of several.
+ * A column, or an expression of several columns, by which rows are ordered.
  *
- * @param name       as offsets have it
- * @param expression in SQL, of the row {@code r}
- * @param type       as the driver names it
+ * @param name       the name in offsets
+ * @param expression the SQL expression, using the table alias {@code r}
+ * @param type       the driver's type name
  * @param jdbcType   one of {@link Types}
- * @param lastsMs    for how long a time of this column is the present one
+ * @param resolutionMs the granularity of a temporal column
  */
 record Key(String name, String expression, String type, int jdbcType, long lastsMs) {
 
     private static final long DAY_MS = 86_400_000;
 
-    /** @param column of the result that has the expression's values */
+    /** @param column the result column that has the expression's values */
     static Key of(String name, String expression, ResultSetMetaData result, int column) throws SQLException {
         int type = result.getColumnType(column);
         long lasts = switch (type) {
@@ -49,17 +49,17 @@ record Key(String name, String expression, String type, int jdbcType, long lasts
         return isOneOf(Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE, Types.DATE);
     }
 
-    /** Also if only the database's maker knows the type, as of some with a time zone. */
+    /** Also true for vendor-specific types, such as some timestamps with a time zone. */
     private boolean isOneOf(int... types) {
         return IntStream.of(types).anyMatch(type -> type == jdbcType) || Arrays.stream(JDBCType.values()).noneMatch(type -> type.getVendorTypeNumber() == jdbcType);
     }
 
-    /** As a column of an index: the expression without the table's name, in parentheses if it is more than a column. */
+    /** Returns the expression for {@code CREATE INDEX}: without the alias, in parentheses unless it is a column. */
     String indexed() {
         return own().contains("(") ? "(" + own() + ")" : own();
     }
 
-    /** @param column as the driver tells of an index */
+    /** @param column an index column as the driver reports it */
     boolean isIndexedAs(String column) {
         return plain(column).equals(plain(own()));
     }

@@ -6,7 +6,7 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import org.apache.kafka.connect.errors.ConnectException;
 
-/** How the rows of one table become records. Columns may be added and changed while it is read. */
+/** Caches a table's row-to-record mapping, and rebuilds it when columns are added or changed. */
 final class Layout {
 
     private final Origin origin;
@@ -19,7 +19,7 @@ final class Layout {
         this.plan = plan;
     }
 
-    /** @param result with the keys behind the table's own columns */
+    /** @param result the table's columns followed by the sort keys */
     RowForm form(Connection connection, Dialect dialect, ResultSetMetaData result) throws SQLException {
         int columns = result.getColumnCount() - plan.keys().size();
         StringBuilder found = new StringBuilder();

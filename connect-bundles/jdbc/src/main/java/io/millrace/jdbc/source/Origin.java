@@ -3,14 +3,14 @@ package io.millrace.jdbc.source;
 import java.util.Map;
 
 /**
- * Where rows come from.
+ * The table or query that rows come from, and their topic.
  *
- * @param table null for a query of the user's own
+ * @param table null for a user-defined query
  * @param query null for a table
  */
 record Origin(TableId table, String query, String topic) {
 
-    /** Letters that a topic's name cannot have become {@code _}. */
+    /** Replaces characters that are invalid in a topic name with {@code _}. */
     static Origin of(TableId table, String prefix) {
         return new Origin(table, null, prefix + table.table().replaceAll("[^A-Za-z0-9._-]", "_"));
     }
@@ -19,7 +19,7 @@ record Origin(TableId table, String query, String topic) {
         return new Origin(null, query, prefix);
     }
 
-    /** What its offsets are stored under. */
+    /** Returns the source partition under which offsets are stored. */
     Map<String, String> partition() {
         return table == null ? Map.of("query", topic) : Map.of("table", table.toString());
     }

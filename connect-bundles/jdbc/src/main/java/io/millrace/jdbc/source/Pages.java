@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The rows of one table in parts that fit into memory. A part ends where the keys change, so that it can be gone on from there. Without any keys the rows come
- * from one statement, which has a connection of its own for as long as that takes.
+ * Reads a table in pages that fit in memory, by keyset pagination. A page ends where the sort key changes, so reading
+ * can resume there. A table without sort keys is streamed from one statement on a dedicated connection.
  */
 final class Pages implements AutoCloseable {
 
     private static final long MOST_BYTES = 8 << 20;
-    /** How many rows the driver holds at most; fewer if they are large. */
+    /** The maximum JDBC fetch size. Large rows reduce it. */
     private static final int MOST_FETCHED = 200;
     private static final int FIRST_FETCHED = 10;
 
@@ -29,7 +29,7 @@ final class Pages implements AutoCloseable {
     private Connection streaming;
     private ResultSet stream;
 
-    /** @param more whether there may be another one behind it */
+    /** @param more whether another page may follow */
     record Page(List<Row> rows, boolean more) {}
 
     Pages(SourceConfig config, Origin origin, Plan plan, Dialect dialect, Connections connections) {
@@ -42,7 +42,7 @@ final class Pages implements AutoCloseable {
 
     /**
      * @param after the last position that was read; null before the first
-     * @param bound what else holds for the rows
+     * @param bound an additional condition on the rows
      */
     Page next(Connection connection, Dialect dialect, List<String> after, Condition bound) throws SQLException {
         if (plan.keys().isEmpty()) {
@@ -54,7 +54,7 @@ final class Pages implements AutoCloseable {
             if (!page.more() || plan.unique()) {
                 return page;
             }
-            // There may be more rows with the last one's keys.
+            // More rows may have the same key as the last one.
             List<String> last = page.rows().getLast().position();
             List<Row> complete = page.rows().stream().filter(row -> !row.position().equals(last)).toList();
             if (!complete.isEmpty()) {
@@ -63,7 +63,7 @@ final class Pages implements AutoCloseable {
         }
     }
 
-    /** @param times how many times as much as usual the page may have */
+    /** @param multiplier the factor by which the page may exceed the usual size */
     private Page query(Connection connection, Dialect dialect, Condition condition, int times) throws SQLException {
         int count = Math.multiplyExact(config.getInt("batch.max.rows"), times);
         String order = plan.keys().stream().map(Key::expression).collect(Collectors.joining(", ", " ORDER BY ", ""));
@@ -75,7 +75,7 @@ final class Pages implements AutoCloseable {
             if (limit.isEmpty()) {
                 query.setMaxRows(count);
             }
-            // JDBC wants no more than the most rows.
+            // JDBC requires that the fetch size does not exceed the maximum row count.
             query.setFetchSize(Math.min(count, fetched));
             try (ResultSet result = query.executeQuery()) {
                 return take(connection, dialect, result, times);
@@ -118,14 +118,14 @@ final class Pages implements AutoCloseable {
             largest = Math.max(largest, converted.bytes());
             fetched = Math.clamp(MOST_BYTES / largest, 1, MOST_FETCHED);
             if (!dialect.limit(count).isEmpty()) {
-                // Where JDBC itself counts, MariaDB's driver loses the last rows after this.
+                // Only with LIMIT: after setMaxRows, this call makes MariaDB's driver lose the last rows.
                 result.setFetchSize(Math.min(count, fetched));
             }
         }
         return new Page(rows, true);
     }
 
-    /** Gives the statement up that is still open; the next one begins with the first row. */
+    /** Closes the streaming statement, if any. The next one starts from the first row. */
     @Override
     public void close() {
         Connection open = streaming;

@@ -11,17 +11,17 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * In which order the rows of one table come.
+ * The order in which a table's rows are read.
  *
- * @param from     the table or query in SQL, called {@code r}
- * @param keys     what they are put in order by; empty if there is nothing
- * @param identity the primary key; empty if there is none
- * @param unique   whether two rows never have the same keys
- * @param nullable columns of the mode's that may be NULL
+ * @param from       the {@code FROM} clause, with the alias {@code r}
+ * @param keys       the sort keys; empty if there are none
+ * @param primaryKey the primary key columns; empty if there is none
+ * @param unique     whether the sort keys are unique
+ * @param nullable   the mode's columns that may be NULL
  */
 record Plan(String from, List<Key> keys, List<String> identity, boolean unique, List<String> nullable) {
 
-    /** @throws ConnectException if a column is missing, with the mend */
+    /** @throws ConnectException if a column is missing; the message includes the fix */
     static Plan of(Connection connection, Dialect dialect, SourceConfig config, Origin origin) throws SQLException {
         String from = " FROM " + (origin.table() == null ? "(" + origin.query() + ")" : dialect.quoted(origin.table())) + " r";
         List<String> identity = origin.table() == null ? List.of() : dialect.primaryKey(connection, origin.table());
@@ -37,7 +37,7 @@ record Plan(String from, List<Key> keys, List<String> identity, boolean unique, 
                 }
             }
         }
-        // SQLite says it of keys, too.
+        // SQLite reports even primary key columns as nullable.
         nullable.removeAll(identity);
         List<List<String>> order = new ArrayList<>();
         if (mode.hasTime()) {
@@ -46,7 +46,7 @@ record Plan(String from, List<Key> keys, List<String> identity, boolean unique, 
         if (mode.hasNumber()) {
             order.add(List.of(number(config, columns, identity, origin)));
         }
-        // The first row of several times that has one must have it; all of them may be NULL but one.
+        // Several timestamp columns are coalesced, so the key may be NULL only if all of them are nullable.
         List<String> gaps = order.stream().filter(nullable::containsAll).map(List::getFirst).toList();
         for (String column : identity) {
             if (order.stream().noneMatch(List.of(column)::equals)) {
@@ -56,11 +56,11 @@ record Plan(String from, List<Key> keys, List<String> identity, boolean unique, 
         List<Key> keys = keys(connection, dialect, origin.table(), from, order);
         if (mode.hasTime() && !keys.getFirst().isTime()) {
             throw new ConnectException("column " + keys.getFirst().name() + " of " + origin + " is of type " + keys.getFirst().type()
-                    + "; name one with a date and time in " + SourceConfig.TIME_COLUMNS);
+                    + "; name a date or timestamp column in " + SourceConfig.TIME_COLUMNS);
         }
         if (mode.hasNumber() && !keys.get(mode.hasTime() ? 1 : 0).isNumber()) {
             Key key = keys.get(mode.hasTime() ? 1 : 0);
-            throw new ConnectException("column " + key.name() + " of " + origin + " is of type " + key.type() + "; name one whose numbers grow in "
+            throw new ConnectException("column " + key.name() + " of " + origin + " is of type " + key.type() + "; name an incrementing numeric column in "
                     + SourceConfig.NUMBER_COLUMN + ", or choose another mode");
         }
         return new Plan(from, keys, identity, !identity.isEmpty(), gaps);
@@ -72,7 +72,7 @@ record Plan(String from, List<Key> keys, List<String> identity, boolean unique, 
             return found(name, columns, origin, SourceConfig.NUMBER_COLUMN);
         }
         if (identity.size() != 1) {
-            throw new ConnectException(origin + " has no primary key of one column; name the column whose numbers grow in " + SourceConfig.NUMBER_COLUMN);
+            throw new ConnectException(origin + " has no single-column primary key; name an incrementing column in " + SourceConfig.NUMBER_COLUMN);
         }
         return identity.getFirst();
     }

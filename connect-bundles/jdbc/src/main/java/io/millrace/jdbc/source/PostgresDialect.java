@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** PostgreSQL, which tells who is writing. Offsets have the texts that it prints. */
+/** PostgreSQL, which exposes its open transactions. Offsets store values in its text format. */
 final class PostgresDialect extends Dialect {
 
-    /** A transaction's time is taken a moment before the server tells that it runs, and a busy machine may make that moment longer. */
+    /** A transaction gets its timestamp shortly before it is listed as running; longer before on a busy machine. */
     private static final long SETTLED_MS = 500;
 
     private static final String TABLES = """
@@ -32,11 +32,11 @@ final class PostgresDialect extends Dialect {
               AND NOT relispartition AND nspname NOT LIKE 'pg\\_%' AND nspname <> 'information_schema' AND nspname LIKE ?
               AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(pg_class.oid, 'SELECT')""";
 
-    /** Arrays that are declared with several dimensions, which the catalogue alone tells. */
+    /** Finds array columns declared with several dimensions, which only the catalog reveals. */
     private static final String DIMENSIONS = """
             SELECT attname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = to_regclass(?) AND attnum > 0 AND greatest(attndims, typndims) > 1""";
 
-    /** Sequences that give a column its numbers, of {@code serial}, of {@code GENERATED AS IDENTITY} or by any other default, if sessions take blocks of them. */
+    /** Finds a column's sequences ({@code serial}, identity or any other default) that cache values per session. */
     private static final String BLOCKS = """
             SELECT seqrelid::regclass::text, seqcache FROM pg_attribute LEFT JOIN pg_attrdef a ON adrelid = attrelid AND adnum = attnum
             JOIN pg_depend d ON refclassid = 'pg_class'::regclass AND (classid = 'pg_attrdef'::regclass AND objid = a.oid
@@ -44,8 +44,9 @@ final class PostgresDialect extends Dialect {
             JOIN pg_sequence ON seqrelid IN (refobjid, objid) WHERE attrelid = to_regclass(?) AND attname = ? AND seqcache > 1""";
 
     /**
-     * Who has what this transaction has read open for writing: the tables, their partitions, and those behind a view; the tables above a partition, through which
-     * rows come into it; sequences that belong to these or to no table at all. An INSERT locks its table before it takes a number, {@code nextval} its sequence.
+     * Finds the transactions with a write lock on anything that this transaction has read: the tables, their partitions,
+     * the tables under a view, a partition's parent tables, and sequences owned by these tables or by none. An INSERT
+     * locks its table before it takes a sequence value, and {@code nextval} locks its sequence.
      */
     private static final String WRITERS_HERE = """
             WITH RECURSIVE held AS MATERIALIZED (
@@ -59,8 +60,9 @@ final class PostgresDialect extends Dialect {
                 AND objid = c.oid AND refclassid = 'pg_class'::regclass AND deptype IN ('a', 'i') AND refobjid NOT IN (SELECT relation FROM known)))""";
 
     /**
-     * Every transaction that may write here: {@code now()} is when it began, and it may lock the table long after that. Others than superusers are told no
-     * {@code backend_type}, but a process that cleans up has no user. A backup lasts long and writes nothing.
+     * Finds every transaction that may write to this database: {@code now()} is a transaction's start time, and it may
+     * lock the table much later. Only superusers see {@code backend_type}, so autovacuum is recognized by having no
+     * user. Backups are excluded because they run long and write nothing.
      */
     private static final String ALL_WRITERS = """
             SELECT DISTINCT virtualtransaction, l.pid FROM pg_locks l LEFT JOIN pg_stat_activity a ON a.pid = l.pid
@@ -79,7 +81,7 @@ final class PostgresDialect extends Dialect {
         if (config.mode() != SourceConfig.Mode.BULK) {
             try (Statement query = connection.createStatement(); ResultSet row = query.executeQuery("SELECT pg_is_in_recovery()")) {
                 if (row.next() && row.getBoolean(1)) {
-                    return "the server is a standby, which does not tell who is writing, so that rows could be missed; connect to the primary, or use mode=bulk";
+                    return "the server is a standby, which does not expose open write transactions, so rows could be missed; connect to the primary, or use mode=bulk";
                 }
             }
         }
@@ -92,8 +94,8 @@ final class PostgresDialect extends Dialect {
             query.setString(1, quoted(table));
             query.setString(2, number.name());
             try (ResultSet row = query.executeQuery()) {
-                return !row.next() ? null : "sessions take " + row.getString(2) + " numbers of " + row.getString(1) + " at once, so that a row may get a lower one than others"
-                        + " that have been read: ALTER SEQUENCE " + row.getString(1) + " CACHE 1, or read table " + table + " by a time";
+                return !row.next() ? null : "each session caches " + row.getString(2) + " values of sequence " + row.getString(1) + ", so a new row may get a lower value than rows"
+                        + " already read; run ALTER SEQUENCE " + row.getString(1) + " CACHE 1, or read table " + table + " in a timestamp mode";
             }
         }
     }
@@ -153,7 +155,7 @@ final class PostgresDialect extends Dialect {
         return "CAST(CAST(? AS text) AS " + (type.startsWith("\"") ? type : quoted(type)) + ")";
     }
 
-    /** As one comparison of rows, which an index of the same columns answers at once. */
+    /** Uses a single row comparison, which an index on the same columns can serve directly. */
     @Override
     Condition behind(List<Key> keys, List<String> position) {
         List<Parameter> parameters = new ArrayList<>();
@@ -189,7 +191,7 @@ final class PostgresDialect extends Dialect {
         Map<String, String> transactions = new HashMap<>();
         try (Statement query = connection.createStatement(); ResultSet row = query.executeQuery(sql)) {
             while (row.next()) {
-                // A prepared transaction has no process any more.
+                // A prepared transaction no longer has a process.
                 transactions.put(row.getString(1), row.getString(2) == null ? "a prepared transaction" : "process " + row.getString(2));
             }
         }

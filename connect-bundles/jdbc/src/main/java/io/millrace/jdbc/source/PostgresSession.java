@@ -5,22 +5,22 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
 
-/** Makes PostgreSQL send values as they are read here: as the texts that it prints. */
+/** Configures a PostgreSQL session to send values in the text format that the source parses. */
 public final class PostgresSession {
 
-    /** How this connector's connections are called: they write nothing, and are not waited for. */
+    /** The application name of this connector's connections. They never write, so they are not waited for. */
     static final String APPLICATION = "millrace-jdbc-source";
 
-    /** Of the driver; those of the address win. */
+    /** Driver properties. Parameters in the URL override them. */
     public static final Map<String, String> PROPERTIES = Map.of(
             "connectTimeout", "5",
             "loginTimeout", "10",
             "tcpKeepAlive", "true",
-            // A server that is frozen keeps its connections, so that nothing else tells.
+            // A frozen server keeps its connections open, so only a timeout detects it.
             "socketTimeout", "300",
             "ApplicationName", APPLICATION,
             "binaryTransfer", "false",
-            // A statement that the server keeps fails when a column is added.
+            // A server-side prepared statement fails after a column is added.
             "prepareThreshold", "0");
 
     private PostgresSession() {}
@@ -28,9 +28,9 @@ public final class PostgresSession {
     public static void prepare(Connection connection) throws SQLException {
         try (Statement settings = connection.createStatement()) {
             settings.execute("SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET IntervalStyle = 'postgres'; SET lc_monetary = 'C'; SET bytea_output = 'hex'");
-            // Rows are read after a look at who is writing, and must be those of that later time, whatever the role's default is.
+            // Rows are read after the check for open writers and need a newer snapshot, whatever the role's default.
             settings.execute("SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY");
-            // One table that is locked must not keep the others waiting.
+            // One locked table must not block the others.
             settings.execute("SET lock_timeout = '10s'");
         }
     }

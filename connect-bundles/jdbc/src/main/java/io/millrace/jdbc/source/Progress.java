@@ -4,19 +4,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How far a table has been read by a column that grows, such that no row is passed that is committed later. A row gets its number or time before it is
- * committed, and others may overtake it. So rows are read only up to a bound below which none can appear any more:
+ * Tracks how far a table has been read by an increasing column, without skipping rows that commit late. A row gets its
+ * id or timestamp before it commits, so a higher one may commit first. Rows are therefore read only up to a bound below
+ * which no new row can appear:
  *
  * <ol>
- * <li>{@link Step#FIND_BOUND}: the highest key that can be seen.
- * <li>{@link Step#FIND_WRITERS}: whoever got a lower key and has not committed it yet is among those that write <em>after</em> the bound was seen.
- * <li>The same again until these have ended. Others that begin meanwhile get higher keys, and are not waited for.
- * <li>{@link Step#READ}: everything up to the bound, in as many pages as it takes.
+ * <li>{@link Step#FIND_BOUND}: find the highest visible key.
+ * <li>{@link Step#FIND_WRITERS}: list the open writers <em>after</em> that. They include all that hold a lower key.
+ * <li>Repeat until those have ended. Transactions that start meanwhile get higher keys and are not waited for.
+ * <li>{@link Step#READ}: read all rows up to the bound, in as many pages as needed.
  * </ol>
  *
- * For one thread.
+ * Not thread-safe.
  *
- * @param <K> a key, or several columns of it
+ * @param <K> the key, which may have several columns
  */
 final class Progress<K> {
 
@@ -42,18 +43,18 @@ final class Progress<K> {
         return after;
     }
 
-    /** Up to where may be read. */
+    /** The highest key that may be read. */
     K bound() {
         return bound;
     }
 
-    /** Those that the next rows wait for. */
+    /** The transactions that must end before the next rows are read. */
     Set<String> awaited() {
         return awaited == null ? Set.of() : awaited;
     }
 
     /**
-     * @param highest the highest key that can be seen; null if there is none
+     * @param highest the highest visible key; null if there is none
      * @return whether there may be new rows
      */
     boolean bound(K highest) {
@@ -67,7 +68,7 @@ final class Progress<K> {
     }
 
     /**
-     * @param running transactions that may have a key and not have committed it
+     * @param running the transactions that may hold an uncommitted key
      * @return whether the rows up to the bound can be read
      */
     boolean writers(Set<String> running) {

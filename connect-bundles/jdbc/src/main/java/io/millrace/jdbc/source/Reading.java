@@ -15,11 +15,11 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one task reads: its tables in turn, over one connection. One thread polls; any may stop it. */
+/** Polls one task's tables in turn over one connection. One thread polls; any thread may stop it. */
 public final class Reading {
 
     private static final Logger LOG = LoggerFactory.getLogger(Reading.class);
-    /** The runtime wants to hear from a task now and then, to pause it, say. */
+    /** A poll must return regularly, so that the runtime can pause the task, for example. */
     private static final long LONGEST_PAUSE_MS = 500;
     private static final long PATIENCE_MS = 1_000;
 
@@ -28,11 +28,11 @@ public final class Reading {
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final List<Turn> turns = new ArrayList<>();
     private final ReentrantLock polling = new ReentrantLock();
-    /** Written under the lock; read without it to end a statement that takes too long. */
+    /** Written under the lock; read without it to abort a slow statement. */
     private volatile Connection connection;
     private Dialect dialect;
 
-    /** A table and when it is worth while to look at it again. */
+    /** A table and the time of its next poll. */
     private static final class Turn {
 
         private final TableReader reader;
@@ -43,7 +43,7 @@ public final class Reading {
         }
     }
 
-    /** @param offsets gives the last committed offset of a partition, or null */
+    /** @param offsets returns the last committed offset of a partition, or null */
     public Reading(Map<String, String> properties, Connections connections, Function<Map<String, String>, Map<String, Object>> offsets) {
         this.config = new SourceConfig(properties);
         this.connections = connections;
@@ -56,7 +56,7 @@ public final class Reading {
 
     /**
      * @return new rows, null if there are none yet
-     * @throws RetriableException if the database is away or refuses: the next call tries again
+     * @throws RetriableException if the database is unreachable or returns an error; the next call retries
      */
     public List<SourceRecord> poll() throws InterruptedException {
         Turn next = null;
@@ -80,8 +80,8 @@ public final class Reading {
         try {
             connect();
             if (next == null) {
-                throw new RetriableException("there is no table yet at " + connections.address() + " that the login may read" + new Selection(config)
-                        + "; it is read as soon as it is there");
+                throw new RetriableException("no readable table exists yet at " + connections.address() + new Selection(config)
+                        + "; reading starts as soon as one is created");
             }
             List<SourceRecord> records = next.reader.step(connection, dialect);
             end();
@@ -90,10 +90,10 @@ public final class Reading {
         } catch (SQLException e) {
             disconnect();
             if (next != null) {
-                // The others are not to wait for it.
+                // Postpone this table so that it does not block the others.
                 next.dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(config.getLong("poll.interval.ms"));
             }
-            throw new RetriableException((next == null ? "the database" : next.reader.origin()) + " at " + connections.address() + " cannot be read now: " + Reason.of(e), e);
+            throw new RetriableException((next == null ? "the database" : next.reader.origin()) + " at " + connections.address() + " cannot be read, will retry: " + Reason.of(e), e);
         }
     }
 
@@ -109,12 +109,12 @@ public final class Reading {
         }
     }
 
-    /** Nothing was written: what has been read is right, and counts as read, even if the connection is lost with this. */
+    /** Ends the read-only transaction. The rows that were read stay valid even if this fails. */
     private void end() {
         try {
             connection.commit();
         } catch (SQLException e) {
-            LOG.debug("ending the transaction", e);
+            LOG.debug("cannot end the transaction", e);
             disconnect();
         }
     }
@@ -125,7 +125,7 @@ public final class Reading {
         connection = null;
     }
 
-    /** Ends what is being read. */
+    /** Stops reading, and aborts a query that does not finish in time. */
     public void stop() throws InterruptedException {
         stopping.countDown();
         if (polling.tryLock(PATIENCE_MS, TimeUnit.MILLISECONDS)) {
@@ -139,22 +139,22 @@ public final class Reading {
             turns.forEach(turn -> turn.reader.abort());
             try {
                 if (busy != null) {
-                    // The polling thread fails with it, and closes the rest.
+                    // The polling thread then fails and closes everything else.
                     busy.abort(Runnable::run);
                 }
             } catch (SQLException e) {
-                LOG.debug("ending a statement", e);
+                LOG.debug("cannot abort the statement", e);
             }
         }
     }
 
-    /** Closing ends the transaction, too, and cannot hide why it is done. */
+    /** Also ends the transaction. Never throws, so that it cannot mask the original error. */
     static void closeQuietly(Connection connection) {
         if (connection != null) {
             try {
                 connection.close();
             } catch (SQLException e) {
-                LOG.debug("closing the connection", e);
+                LOG.debug("cannot close the connection", e);
             }
         }
     }

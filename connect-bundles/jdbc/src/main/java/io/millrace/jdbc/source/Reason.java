@@ -2,12 +2,12 @@ package io.millrace.jdbc.source;
 
 import java.sql.SQLException;
 
-/** What a database says, in one line. */
+/** Formats a database error as one line. */
 public final class Reason {
 
     private Reason() {}
 
-    /** Without the position, which counts the letters of a statement that nobody wrote like that. */
+    /** Omits the error position, which refers to generated SQL that the user has never seen. */
     public static String of(SQLException refused) {
         return String.valueOf(refused.getMessage()).replaceAll("\\R\\s*Position: \\d+", "").strip().replaceAll("\\s*\\R\\s*", "; ");
     }

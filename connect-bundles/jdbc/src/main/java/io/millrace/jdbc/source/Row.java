@@ -6,6 +6,6 @@ import java.util.List;
 /**
  * A row that was read.
  *
- * @param position its keys, as an offset has them
+ * @param position its sort key values, in the format stored in offsets
  */
 record Row(RowForm.Converted converted, List<String> position) {}

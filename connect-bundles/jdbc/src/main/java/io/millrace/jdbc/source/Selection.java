@@ -4,7 +4,7 @@ import io.millrace.jdbc.sink.SinkConfig;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Which tables the options name. */
+/** Selects tables by the include and exclude settings. */
 final class Selection {
 
     private final List<String> named;
@@ -20,17 +20,17 @@ final class Selection {
     }
 
     boolean has(TableId table) {
-        // What a sink keeps there is nobody's data.
+        // The sink's offsets table is not user data.
         boolean all = named.isEmpty() && included.isEmpty() && !SinkConfig.OFFSETS.equalsIgnoreCase(table.table());
         return (all || names(table) || matches(included, table)) && unwanted.stream().noneMatch(name -> means(name, table)) && !matches(excluded, table);
     }
 
-    /** Whether the table was asked for by its name, so that it must not be left out in silence. */
+    /** Whether the table is listed by name, in which case it must not be skipped silently. */
     boolean names(TableId table) {
         return named.stream().anyMatch(name -> means(name, table));
     }
 
-    /** Names for which there is no table. */
+    /** Returns the listed names that match no table. */
     List<String> missing(List<TableId> found) {
         return named.stream().filter(name -> found.stream().noneMatch(table -> means(name, table))).toList();
     }
@@ -44,7 +44,7 @@ final class Selection {
         return patterns.stream().anyMatch(pattern -> pattern.matcher(table.toString()).matches() || pattern.matcher(table.table()).matches());
     }
 
-    /** The rest of a sentence about a table: empty if all are meant. */
+    /** Describes the filters as a suffix for a message; empty if all tables are selected. */
     @Override
     public String toString() {
         StringBuilder options = new StringBuilder();
@@ -57,7 +57,7 @@ final class Selection {
 
     private static void append(StringBuilder options, String name, List<?> values) {
         if (!values.isEmpty()) {
-            options.append(options.isEmpty() ? " and that is of " : ", ").append(name).append('=').append(String.join(",", values.stream().map(String::valueOf).toList()));
+            options.append(options.isEmpty() ? " that matches " : ", ").append(name).append('=').append(String.join(",", values.stream().map(String::valueOf).toList()));
         }
     }
 }

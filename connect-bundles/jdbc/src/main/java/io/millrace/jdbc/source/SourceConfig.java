@@ -18,10 +18,10 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The source's options; names are those that users of JDBC sources know. */
+/** The source's settings. Names follow those of the common JDBC source connectors. */
 public final class SourceConfig extends AbstractConfig {
 
-    /** What makes a row a new one. */
+    /** How new rows are detected. */
     enum Mode {
         BULK, INCREMENTING, TIMESTAMP, TIMESTAMP_INCREMENTING;
 
@@ -39,7 +39,7 @@ public final class SourceConfig extends AbstractConfig {
         }
     }
 
-    /** Tables of one task, as the connector divides them; nobody sets it. */
+    /** Internal: the tables that the connector assigns to one task. */
     public static final String TABLES = "millrace.tables";
 
     public static final String URL = "connection.url";
@@ -56,36 +56,36 @@ public final class SourceConfig extends AbstractConfig {
     static final String COMMIT_DELAY = "commit.delay.interval.ms";
 
     public static final ConfigDef DEFINITION = new ConfigDef()
-            .define(URL, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "Address of the database: jdbc:postgresql://host:port/database")
+            .define(URL, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "JDBC URL of the database: jdbc:postgresql://host:port/database")
             .define("connection.user", Type.STRING, "", Importance.HIGH, "User name")
             .define("connection.password", Type.PASSWORD, "", Importance.HIGH, "Password")
             .define(Choice.option(MODE, ConfigDef.NO_DEFAULT_VALUE, Arrays.stream(Mode.values()).map(Mode::toString).toList(), new KnownMode(), Importance.HIGH,
-                    "What is new: rows with a higher number (incrementing), with a later time (timestamp), with either (timestamp+incrementing), or always all (bulk)"))
-            .define(PREFIX, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "A table's topic is this and the table's name; that of a query is this alone")
-            .define(NUMBER_COLUMN, Type.STRING, "", Importance.MEDIUM, "Column whose numbers grow with each row; empty takes the primary key")
-            .define("incrementing.initial", Type.LONG, null, Importance.LOW, "Begin behind this number; without it with the first row")
-            .define(TIME_COLUMNS, Type.LIST, List.of(), Importance.MEDIUM, "Column with the time of the last change; of several the first that is not NULL")
-            .define("timestamp.initial", Type.LONG, null, Importance.LOW, "Begin behind this time, in ms since 1970; -1 is the present; without it with the first row")
-            .define("timestamp.initial.ms", Type.LONG, null, Importance.LOW, "Another name of timestamp.initial")
+                    "Which rows each poll reads: those with a higher id (incrementing), a later timestamp (timestamp), either (timestamp+incrementing), or all rows (bulk)"))
+            .define(PREFIX, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "Prefix that is prepended to a table's name to form its topic; for a query, the full topic name")
+            .define(NUMBER_COLUMN, Type.STRING, "", Importance.MEDIUM, "Numeric column that increases with each row; if empty, the primary key")
+            .define("incrementing.initial", Type.LONG, null, Importance.LOW, "Start after this value; if unset, start with the first row")
+            .define(TIME_COLUMNS, Type.LIST, List.of(), Importance.MEDIUM, "Column with the time of a row's last change; if several are listed, the first that is not NULL is used")
+            .define("timestamp.initial", Type.LONG, null, Importance.LOW, "Start after this time, in epoch milliseconds; -1 for now; if unset, start with the first row")
+            .define("timestamp.initial.ms", Type.LONG, null, Importance.LOW, "Alias of timestamp.initial")
             .define("timestamp.delay.interval.ms", Type.LONG, 0L, Range.atLeast(0), Importance.LOW,
-                    "Rows younger than this wait, for writers whose clocks are behind")
+                    "Delay before new rows are read, to allow for writers whose clocks are behind")
             .define(COMMIT_DELAY, Type.LONG, 5_000L, Range.atLeast(0), Importance.MEDIUM,
-                    "For databases that do not tell who is writing: how long new rows wait for earlier ones; no transaction may take longer")
-            .define("validate.non.null", Type.BOOLEAN, true, Importance.LOW, "Refuse columns that may be NULL, since such rows would never be found")
+                    "For databases that do not expose open transactions: how long new rows wait for earlier ones to commit; no transaction may take longer")
+            .define("validate.non.null", Type.BOOLEAN, true, Importance.LOW, "Reject a nullable incrementing or timestamp column, because rows with NULL in it would never be read")
             .define(QUERY, Type.STRING, "", Importance.MEDIUM, "Read this SELECT instead of tables")
-            .define(WHITELIST, Type.LIST, List.of(), Importance.MEDIUM, "Tables to read, as table or schema.table; empty reads all")
-            .define(BLACKLIST, Type.LIST, List.of(), Importance.MEDIUM, "Tables to leave out")
+            .define(WHITELIST, Type.LIST, List.of(), Importance.MEDIUM, "Tables to read, as table or schema.table; if empty, all tables")
+            .define(BLACKLIST, Type.LIST, List.of(), Importance.MEDIUM, "Tables to exclude")
             .define(INCLUDE, Type.LIST, List.of(), new Patterns(), Importance.MEDIUM, "Regular expressions for the schema.table of tables to read")
-            .define(EXCLUDE, Type.LIST, List.of(), new Patterns(), Importance.MEDIUM, "Regular expressions for the schema.table of tables to leave out")
-            .define("table.types", Type.LIST, List.of("TABLE"), Importance.LOW, "TABLE, VIEW, MATERIALIZED VIEW, FOREIGN TABLE, or what the database calls them")
-            .define("schema.pattern", Type.STRING, null, Importance.LOW, "Schema whose tables are read, in which % stands for any letters; empty reads all")
+            .define(EXCLUDE, Type.LIST, List.of(), new Patterns(), Importance.MEDIUM, "Regular expressions for the schema.table of tables to exclude")
+            .define("table.types", Type.LIST, List.of("TABLE"), Importance.LOW, "Table types to read: TABLE, VIEW, MATERIALIZED VIEW, FOREIGN TABLE, or the database's own type names")
+            .define("schema.pattern", Type.STRING, null, Importance.LOW, "Pattern for the schemas whose tables are read, where % matches any characters; if empty, all schemas")
             .define("catalog.pattern", Type.STRING, null, Importance.LOW, "Catalog whose tables are read, for databases that have several")
-            .define("table.poll.interval.ms", Type.LONG, 10_000L, Range.atLeast(100), Importance.LOW, "How often new tables are looked for")
-            .define("poll.interval.ms", Type.LONG, 5_000L, Range.atLeast(1), Importance.MEDIUM, "How often a table is looked at that had nothing new")
-            .define("batch.max.rows", Type.INT, 1_000, Range.between(1, 1_000_000), Importance.MEDIUM, "Most rows of one table in one transaction")
+            .define("table.poll.interval.ms", Type.LONG, 10_000L, Range.atLeast(100), Importance.LOW, "Interval between checks for new tables")
+            .define("poll.interval.ms", Type.LONG, 5_000L, Range.atLeast(1), Importance.MEDIUM, "Interval between polls of a table that had no new rows")
+            .define("batch.max.rows", Type.INT, 1_000, Range.between(1, 1_000_000), Importance.MEDIUM, "Maximum number of rows of one table per transaction")
             .define(RANGES, Type.INT, 2, Range.between(0, 64), Importance.LOW,
-                    "How many ranges of keys of a large table are read at once, each over a connection of its own; 0 reads page after page")
-            .define("db.timezone", Type.STRING, "UTC", new TimeZoneName(), Importance.LOW, "Time zone of the times in columns that name none");
+                    "Number of key ranges of a large table that are read in parallel, each on its own connection; 0 reads pages sequentially")
+            .define("db.timezone", Type.STRING, "UTC", new TimeZoneName(), Importance.LOW, "Time zone assumed for columns without a time zone");
 
     public SourceConfig(Map<String, String> properties) {
         super(DEFINITION, properties, false);
@@ -99,7 +99,7 @@ public final class SourceConfig extends AbstractConfig {
         return Arrays.stream(Mode.values()).filter(mode -> mode.toString().equalsIgnoreCase(name)).findFirst().orElse(null);
     }
 
-    /** @return what does not fit together, by option */
+    /** @return the conflicts between settings, by setting name */
     public Map<String, String> problems() {
         Map<String, String> problems = new HashMap<>();
         if (mode().hasTime() && getList(TIME_COLUMNS).isEmpty()) {
@@ -107,12 +107,12 @@ public final class SourceConfig extends AbstractConfig {
         }
         if (hasQuery()) {
             Stream.of(WHITELIST, BLACKLIST, INCLUDE, EXCLUDE).filter(option -> !getList(option).isEmpty())
-                    .forEach(option -> problems.put(option, "a query says itself what it reads; leave out " + option + " or " + QUERY));
+                    .forEach(option -> problems.put(option, "a query cannot be combined with a table filter; remove " + option + " or " + QUERY));
             if (getString(PREFIX).isEmpty()) {
-                problems.put(PREFIX, "the topic of a query is what " + PREFIX + " says; name it");
+                problems.put(PREFIX, "a query writes to the topic named by " + PREFIX + ", which is empty; set it");
             }
             if (mode().hasNumber() && getString(NUMBER_COLUMN).isEmpty()) {
-                problems.put(NUMBER_COLUMN, "mode=" + mode() + " with a query needs the column whose numbers grow");
+                problems.put(NUMBER_COLUMN, "mode=" + mode() + " with a query needs the name of the incrementing column");
             }
         }
         return problems;
@@ -122,7 +122,7 @@ public final class SourceConfig extends AbstractConfig {
         return !query().isEmpty();
     }
 
-    /** Without the semicolon that people leave behind it. */
+    /** Returns the query without a trailing semicolon. */
     String query() {
         return getString(QUERY).strip().replaceFirst("[;\\s]+$", "");
     }
@@ -166,7 +166,7 @@ public final class SourceConfig extends AbstractConfig {
                 try {
                     Pattern.compile(pattern.toString());
                 } catch (PatternSyntaxException e) {
-                    throw new ConfigException(name, pattern, "it is no regular expression: " + e.getDescription());
+                    throw new ConfigException(name, pattern, "invalid regular expression: " + e.getDescription());
                 }
             }
         }

@@ -14,7 +14,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/** SQLite, whose values have types, not its columns. Times are compared as the texts that {@code CURRENT_TIMESTAMP} gives. */
+/** SQLite, which types values rather than columns. Times are compared as {@code CURRENT_TIMESTAMP} strings. */
 final class SqliteDialect extends Dialect {
 
     private static final DateTimeFormatter WRITTEN = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);

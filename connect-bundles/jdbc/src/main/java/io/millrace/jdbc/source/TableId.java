@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 /**
  * A table's name.
  *
- * @param catalog null unless the database has several, and they are its schemas
- * @param schema  null where the database has none
+ * @param catalog null unless the database uses catalogs instead of schemas
+ * @param schema  null if the database has no schemas
  */
 record TableId(String catalog, String schema, String table) implements Comparable<TableId> {
 
@@ -19,12 +19,12 @@ record TableId(String catalog, String schema, String table) implements Comparabl
         return new TableId(null, schema, table);
     }
 
-    /** What stands before the table's name. */
+    /** Returns the schema or catalog that qualifies the table's name. */
     String space() {
         return schema != null ? schema : catalog;
     }
 
-    /** Several names as a setting. */
+    /** Encodes several table names as one setting value. */
     static String join(List<TableId> tables) {
         return tables.stream().map(one -> encoded(one.catalog) + "." + encoded(one.schema) + "." + encoded(one.table)).collect(Collectors.joining(","));
     }

@@ -19,7 +19,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads one table, or one query, step by step: a page at most with each call. For one thread. */
+/** Reads one table or query incrementally, at most one page per call. Not thread-safe. */
 final class TableReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableReader.class);
@@ -30,20 +30,20 @@ final class TableReader {
     private final Origin origin;
     private final Connections connections;
     private final Semaphore turn;
-    /** The last position that another connection read, as an offset; null if there is none. */
+    /** The last position read on a previous connection, as an offset; null if there is none. */
     private Map<String, ?> offset;
-    /** Null until a connection is there: the table may be another one after a pause. */
+    /** Null until connected. Rebuilt after a reconnect, because the table may have changed. */
     private Plan plan;
     private Pages pages;
-    /** Written by the reading thread; others end with it what is being read. */
+    /** Written by the polling thread; other threads use it to abort. */
     private volatile Ahead ahead;
     private Progress<List<String>> progress;
     private long pauseMs;
     private long waitedMs;
 
     /**
-     * @param offset the last that was committed; null if there is none
-     * @param turn   who has it may read ahead
+     * @param offset the last committed offset; null if there is none
+     * @param readAheadPermit required to read ahead
      */
     TableReader(SourceConfig config, Origin origin, Map<String, Object> offset, Connections connections, Semaphore turn) {
         this.config = config;
@@ -57,12 +57,12 @@ final class TableReader {
         return origin;
     }
 
-    /** How long to wait until the next step is worth while. */
+    /** Returns how long to wait before the next step. */
     long pauseMs() {
         return pauseMs;
     }
 
-    /** Ends what is being read, from another thread. */
+    /** Aborts running prefetches; called from another thread. */
     void abort() {
         Ahead reading = ahead;
         if (reading != null) {
@@ -70,7 +70,7 @@ final class TableReader {
         }
     }
 
-    /** Forgets what another connection had begun, and keeps how far it came. */
+    /** Discards the state of the lost connection but keeps the position. */
     void disconnected() {
         if (plan != null) {
             pages.close();
@@ -111,27 +111,27 @@ final class TableReader {
         if (after == null) {
             after = initial(made, dialect);
         }
-        LOG.info("{} is read {}", origin, after == null ? "from its first row on" : "from behind " + String.join(", ", after));
+        LOG.info("reading {} {}", origin, after == null ? "from the first row" : "after position " + String.join(", ", after));
         plan = made;
         pages = new Pages(config, origin, made, dialect, connections);
         ahead = new Ahead(config, origin, made, connections, turn);
         progress = new Progress<>(after);
     }
 
-    /** @return null if there is none, or it is of another order: then a row that was not read could be anywhere */
+    /** @return null if there is no offset or it has other sort keys, in which case unread rows could be anywhere */
     private List<String> stored(Plan made) {
         List<String> names = made.keys().stream().map(Key::name).toList();
         if (offset == null || offset.isEmpty()) {
             return null;
         }
         if (offset.size() > names.size() || !offset.keySet().equals(Set.copyOf(names.subList(0, offset.size()))) || offset.containsValue(null)) {
-            LOG.warn("the offset {} of {} is not used, since its rows are read in the order of {}", offset, origin, names);
+            LOG.warn("ignoring the stored offset {} of {}, because its rows are now ordered by {}", offset, origin, names);
             return null;
         }
         return names.subList(0, offset.size()).stream().map(name -> String.valueOf(offset.get(name))).toList();
     }
 
-    /** Where the options say to begin; of two columns only the first counts, since the others are compared where it is equal. */
+    /** Returns the configured start position. It has only the first sort key; the others merely break ties. */
     private List<String> initial(Plan made, Dialect dialect) {
         Long time = config.getLong("timestamp.initial") != null ? config.getLong("timestamp.initial") : config.getLong("timestamp.initial.ms");
         if (config.mode().hasTime()) {
@@ -165,7 +165,7 @@ final class TableReader {
         long before = waitedMs;
         waitedMs += pauseMs;
         if (before < LONG_WAIT_MS && waitedMs >= LONG_WAIT_MS) {
-            LOG.warn("new rows of {} wait for {}, which may still commit earlier ones", origin,
+            LOG.warn("new rows of {} are waiting for {}, which may still commit earlier rows", origin,
                     progress.awaited().stream().map(writers::get).distinct().collect(Collectors.joining(", ")));
         }
     }
@@ -188,7 +188,7 @@ final class TableReader {
         return records(page.rows(), before);
     }
 
-    /** Where rows may have the same keys, one's offset is the position before all of them: only behind the last it is sure that none is left. */
+    /** Among rows with equal keys, only the last advances the offset. The others carry the previous position. */
     private List<SourceRecord> records(List<Row> rows, List<String> before) {
         Map<String, String> partition = origin.partition();
         List<SourceRecord> records = new ArrayList<>(rows.size());

@@ -14,7 +14,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the tables that the options name, and sees whether they can be read as the options say. Thread-safe. */
+/** Finds the configured tables and checks that they can be read in the configured mode. Thread-safe. */
 public final class TableSearch {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableSearch.class);
@@ -34,24 +34,24 @@ public final class TableSearch {
     }
 
     /**
-     * What is there.
+     * The result of a search.
      *
-     * @param problems why some of it cannot be read
-     * @param missing  names in the options for which there is no table
-     * @param others   tables that the options do not name
+     * @param problems why each unreadable table cannot be read
+     * @param missing  configured names that match no table
+     * @param others   tables that are not selected
      */
     private record Found(List<TableId> readable, Map<TableId, String> problems, List<String> missing, List<TableId> others) {}
 
     /**
-     * Tables to be read, in groups for tasks; the same tables always make the same groups. What is left out is told in the log, once.
+     * Returns the tables to read, grouped deterministically for the tasks. Logs each skipped table once.
      *
-     * @throws SQLException if the database cannot be asked
+     * @throws SQLException if the database cannot be queried
      */
     public synchronized List<String> find(int groups) throws SQLException {
         try (Connection connection = connections.open()) {
             Found found = find(connection, Dialect.of(connection, config));
-            found.problems().forEach((_, problem) -> warn("left out: " + problem));
-            found.missing().forEach(name -> warn("there is no table " + name + " yet at " + connections.address() + "; it is read as soon as it is there"));
+            found.problems().forEach((_, problem) -> warn("skipping a table: " + problem));
+            found.missing().forEach(name -> warn("table " + name + " does not exist yet at " + connections.address() + "; reading starts as soon as it is created"));
             List<List<TableId>> divided = new ArrayList<>();
             for (int i = 0; i < found.readable().size(); i++) {
                 if (i < groups) {
@@ -90,12 +90,12 @@ public final class TableSearch {
         return found;
     }
 
-    /** One that the server refuses must not keep the others from being read. */
+    /** Returns a table's problem, including an SQL error, so that one bad table does not block the others. */
     private String refusal(Connection connection, Dialect dialect, Origin origin) throws SQLException {
         try {
             return problem(connection, dialect, origin);
         } catch (SQLException e) {
-            // Fails if it is the connection that is lost.
+            // Throws if the connection itself is lost.
             connection.rollback();
             return origin + " cannot be read: " + Reason.of(e);
         }
@@ -108,11 +108,11 @@ public final class TableSearch {
         } catch (ConnectException e) {
             return e.getMessage();
         }
-        // Of views no database says what may be NULL.
+        // No database reports the nullability of a view's columns.
         boolean tells = origin.table() != null && config.getList("table.types").equals(List.of("TABLE"));
         if (!plan.nullable().isEmpty() && tells && config.getBoolean("validate.non.null")) {
             String column = plan.nullable().getFirst();
-            return "column " + column + " of " + origin + " may be NULL, and a row without it would never be found: ALTER TABLE " + dialect.quoted(origin.table())
+            return "column " + column + " of " + origin + " may be NULL, and rows with NULL in it would never be read; run ALTER TABLE " + dialect.quoted(origin.table())
                     + " ALTER COLUMN " + dialect.quoted(column) + " SET NOT NULL, or set validate.non.null=false";
         }
         String disorder = origin.table() != null && config.mode() == SourceConfig.Mode.INCREMENTING
@@ -121,17 +121,17 @@ public final class TableSearch {
             return disorder;
         }
         if (tells && !plan.keys().isEmpty() && dialect.indexed(connection, origin.table()).stream().noneMatch(plan.keys().getFirst()::isIndexedAs)) {
-            warn(origin + " has no index that begins with " + plan.keys().getFirst().name() + ", so that each look reads all of it: CREATE INDEX ON "
+            warn(origin + " has no index that begins with " + plan.keys().getFirst().name() + ", so each poll scans the whole table; run CREATE INDEX ON "
                     + dialect.quoted(origin.table()) + plan.keys().stream().map(Key::indexed).collect(Collectors.joining(", ", " (", ")")));
         }
         return null;
     }
 
     /**
-     * Whether it can work, before anything is started.
+     * Validates the settings against the database before anything starts.
      *
-     * @return what is wrong, by the option that it is about
-     * @throws SQLException if the database cannot be asked
+     * @return the problems by setting name
+     * @throws SQLException if the database cannot be queried
      */
     public synchronized Map<String, String> problems() throws SQLException {
         Map<String, String> problems = new HashMap<>();
@@ -145,14 +145,14 @@ public final class TableSearch {
             } else {
                 Found found = find(connection, dialect);
                 found.problems().forEach((table, problem) -> {
-                    // Of many tables that a pattern takes in, some may be of another kind.
+                    // A pattern may match some unsuitable tables; that alone is not an error.
                     if (selection.names(table) || found.readable().isEmpty()) {
                         problems.putIfAbsent(about(problem), problem);
                     }
                 });
                 if (!found.missing().isEmpty()) {
-                    problems.put(SourceConfig.WHITELIST, "there is no table " + String.join(", ", found.missing()) + " of type " + String.join(" or ", config.getList(
-                            "table.types")) + " that the login may read" + others(found) + "; correct the name, or put one that is still to come into " + SourceConfig.INCLUDE);
+                    problems.put(SourceConfig.WHITELIST, "cannot find table " + String.join(", ", found.missing()) + " of type " + String.join(" or ", config.getList(
+                            "table.types")) + " that the user may read" + others(found) + "; correct the name, or list a table that does not exist yet in " + SourceConfig.INCLUDE);
                 }
             }
         }
@@ -160,7 +160,7 @@ public final class TableSearch {
     }
 
     private static String others(Found found) {
-        return found.others().isEmpty() ? "" : "; there is " + found.others().stream().limit(MOST_SHOWN).map(TableId::toString).collect(Collectors.joining(", "))
+        return found.others().isEmpty() ? "" : "; available tables: " + found.others().stream().limit(MOST_SHOWN).map(TableId::toString).collect(Collectors.joining(", "))
                 + (found.others().size() > MOST_SHOWN ? " and others" : "");
     }
 
@@ -171,11 +171,11 @@ public final class TableSearch {
                 problems.put(about(problem), problem);
             }
         } catch (SQLException e) {
-            problems.put(SourceConfig.QUERY, "the database does not take the query: " + Reason.of(e));
+            problems.put(SourceConfig.QUERY, "the database rejected the query: " + Reason.of(e));
         }
     }
 
-    /** The option that a message names, so that it stands beside it. */
+    /** Returns the setting that a message names, so that the error is attached to it. */
     private static String about(String problem) {
         for (String option : List.of(SourceConfig.NUMBER_COLUMN, SourceConfig.TIME_COLUMNS)) {
             if (problem.contains(option)) {

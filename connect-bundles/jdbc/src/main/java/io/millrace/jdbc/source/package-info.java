@@ -1,2 +1,2 @@
-/** Reads tables again and again and finds what is new in them. */
+/** Polls tables for new and changed rows. */
 package io.millrace.jdbc.source;

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.errors.DataException;
 
-/** How a value is handed to the driver of another database than PostgreSQL, for a column that takes what a type of PostgreSQL's does. For one thread. */
+/** Converts values for drivers other than PostgreSQL's, by the column's equivalent PostgreSQL type. Not thread-safe. */
 public final class ColumnValue {
 
     private static final DateTimeFormatter MOMENT = new DateTimeFormatterBuilder().parseLenient().appendValue(ChronoField.YEAR, 4).appendPattern("-MM-dd")
@@ -36,9 +36,9 @@ public final class ColumnValue {
     private final ColumnArray conversion;
 
     /**
-     * @param type  PostgreSQL's name of it
-     * @param texts whether dates and times go as texts such as {@code 2026-03-01 10:11:12.5}, in UTC; else as Java's types
-     * @param zone  of times that name none, in columns that have one
+     * @param type      the PostgreSQL type name
+     * @param asStrings whether dates and times become UTC strings such as {@code 2026-03-01 10:11:12.5}, not Java types
+     * @param zone      the time zone assumed for values without one, in columns with a time zone
      */
     public ColumnValue(String type, boolean texts, ZoneId zone) {
         this.type = type;
@@ -52,7 +52,7 @@ public final class ColumnValue {
         if (value != null && (type.equals(MysqlBytes.GEOMETRY) || type.equals(MysqlBytes.VECTOR))) {
             return MysqlBytes.of(value);
         }
-        // Many databases have no booleans but numbers.
+        // Many databases store booleans as numbers.
         boolean counted = value instanceof Boolean && (type.endsWith("int") || type.equals("integer") || type.equals("numeric"));
         Object converted = conversion.convert(counted ? (Object) ((Boolean) value ? 1 : 0) : value, type);
         return switch (converted) {
@@ -60,7 +60,7 @@ public final class ColumnValue {
             case Number number when texts && !Double.isFinite(number.doubleValue()) && !(number instanceof java.math.BigDecimal) -> throw unfit(value, null);
             // The digits of the largest float are above the range of a FLOAT column.
             case Float number when Math.abs(number) == Float.MAX_VALUE -> Double.valueOf(number.doubleValue());
-            // The nearest double of a float has other digits.
+            // Widening a float to a double would add spurious digits.
             case Float number -> Double.valueOf(number.toString());
             case String text -> ofText(text, value);
             default -> converted;

@@ -7,7 +7,7 @@ import java.util.List;
 /** Geometries and vectors in the form in which MySQL and MariaDB store them. */
 public final class MysqlBytes {
 
-    /** Column types, where others have PostgreSQL's name. */
+    /** Column type names used in place of a PostgreSQL type name. */
     public static final String GEOMETRY = "MySQL geometry";
     public static final String VECTOR = "MySQL vector";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.api.Test;
 
-/** Readers look at a table while transactions write to it, each step of each in an order that a seed says. */
+/** Simulates a reader that polls a table while transactions write to it, interleaved by a seed. */
 class ProgressTest {
 
     private static final int SEEDS = 2_000;
@@ -26,7 +26,7 @@ class ProgressTest {
 
     /** Where a row's key comes from. */
     enum Key {
-        /** A sequence, which a transaction asks while it holds a lock on the table. */
+        /** A sequence, which a transaction calls while it holds a lock on the table. */
         NUMBER,
         /** {@code now()}, which is when the transaction began. */
         TIME
@@ -42,7 +42,7 @@ class ProgressTest {
         }
     }
 
-    /** On a database that does not tell who is writing. */
+    /** For a database that does not expose its open transactions. */
     @ParameterizedTest
     @EnumSource
     void everyRowIsReadOnceByWhoeverWaitsAsLongAsTransactionsLast(Key kind) {
@@ -84,7 +84,7 @@ class ProgressTest {
         assertThat(progress.step()).isEqualTo(Progress.Step.READ);
     }
 
-    /** One that writes rows and ends, at some time. */
+    /** A transaction that writes rows and ends at a random time. */
     private static final class Transaction {
 
         private final String name;
@@ -127,7 +127,7 @@ class ProgressTest {
             while (!running.isEmpty()) {
                 end(running.getFirst());
             }
-            // Enough for each step of the way, and pages.
+            // Enough iterations for every step and every page.
             IntStream.range(0, 2 * STEPS).forEach(_ -> reader.run());
         }
 
@@ -191,7 +191,7 @@ class ProgressTest {
             readSafely(20, () -> running.stream().filter(one -> kind == Key.TIME || one.writes).map(one -> one.name).collect(Collectors.toSet()));
         }
 
-        /** One step, with the task killed at one of so many. */
+        /** Runs one step. The task is killed in one of {@code killOneIn} steps. */
         private void readSafely(int kills, Supplier<Set<String>> writers) {
             if (random.nextInt(kills) == 0) {
                 progress = new Progress<>(progress.after());

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The digits are those that PostGIS prints of {@code ST_Point(1, 2, 4326)}, by {@code ST_AsBinary} and {@code ST_AsHexEWKB}. */
+/** The hex strings are PostGIS's {@code ST_AsBinary} and {@code ST_AsHexEWKB} of {@code ST_Point(1, 2, 4326)}. */
 class GeometryTest {
 
     @ParameterizedTest
