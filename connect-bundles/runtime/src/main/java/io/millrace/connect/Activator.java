@@ -22,7 +22,7 @@ public final class Activator implements BundleActivator {
 
     private static final Logger LOG = LoggerFactory.getLogger(Activator.class);
 
-    private ServiceTracker<Broker, ConnectDuty> brokers;
+    private ServiceTracker<Broker, ConnectLeadership> brokers;
 
     @Override
     public void start(BundleContext context) {
@@ -34,13 +34,13 @@ public final class Activator implements BundleActivator {
         ConnectorFolder files = ConnectorFolder.read(config.etc().resolve("connectors"));
         files.findings().forEach(finding -> LOG.error("connector file {}: {}", finding.name(), finding.detail()));
         context.registerService(HealthCheck.class, files, null);
-        AtomicReference<ConnectDuty> only = new AtomicReference<>();
+        AtomicReference<ConnectLeadership> only = new AtomicReference<>();
         brokers = new ServiceTracker<>(context, Broker.class, null) {
             @Override
-            public ConnectDuty addingService(ServiceReference<Broker> reference) {
+            public ConnectLeadership addingService(ServiceReference<Broker> reference) {
                 // The broker offers it before it offers itself.
                 Cluster cluster = context.getService(context.getServiceReference(Cluster.class));
-                ConnectDuty duty = new ConnectDuty(context, config, context.getService(reference), cluster, files);
+                ConnectLeadership duty = new ConnectLeadership(context, config, context.getService(reference), cluster, files);
                 if (!only.compareAndSet(null, duty)) {
                     LOG.warn("a second broker was registered; connectors keep using the first");
                     context.ungetService(reference);
@@ -51,7 +51,7 @@ public final class Activator implements BundleActivator {
             }
 
             @Override
-            public void removedService(ServiceReference<Broker> reference, ConnectDuty duty) {
+            public void removedService(ServiceReference<Broker> reference, ConnectLeadership duty) {
                 only.compareAndSet(duty, null);
                 duty.close();
                 context.ungetService(reference);

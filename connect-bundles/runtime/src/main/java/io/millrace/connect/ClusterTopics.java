@@ -21,9 +21,9 @@ final class ClusterTopics {
                 topics.of("status", "-status", config.getInt("status.storage.partitions")), topics.group);
     }
 
-    private InternalTopic of(String what, String ending, int partitions) {
-        String setting = what + ".storage.topic";
+    private InternalTopic of(String kind, String suffix, int partitions) {
+        String setting = kind + ".storage.topic";
         String name = config.get(setting);
-        return new InternalTopic(name.isEmpty() ? group + ending : name, partitions, (short) config.getInt(what + ".storage.replication.factor"), setting);
+        return new InternalTopic(name.isEmpty() ? group + suffix : name, partitions, (short) config.getInt(kind + ".storage.replication.factor"), setting);
     }
 }

@@ -32,7 +32,7 @@ import io.millrace.connect.store.ConnectorConfigs;
 import io.millrace.connect.store.InternalTopics;
 import io.millrace.connect.store.SourceOffsets;
 import io.millrace.connect.store.StatusTopic;
-import io.millrace.connect.store.UnfitTopicException;
+import io.millrace.connect.store.UnsuitableTopicException;
 import io.millrace.connect.task.ByteBudget;
 import java.lang.management.PlatformLoggingMXBean;
 import java.time.Duration;
@@ -134,7 +134,7 @@ final class ConnectRuntime implements AutoCloseable {
                     new ClientDefaults(family("producer."), family("consumer."), family("admin.")));
             OverridePolicy policy = OverridePolicy.of(config.get(OverridePolicy.KEY), Set.copyOf(list(OverridePolicy.ALLOWLIST_KEY)));
             admin = clients.admin("connect-admin");
-            InternalTopics topics = broker.isForeign() ? ClusterTopics.of(config) : InternalTopics.OWN;
+            InternalTopics topics = broker.isForeign() ? ClusterTopics.of(config) : InternalTopics.BUILT_IN;
             configs = new ConnectorConfigs(clients, admin, topics.configs(), broker.nodeId(), onDuty);
             offsets = new SourceOffsets(clients, admin, localLogs(), topics.offsets());
             statuses = new StatusTopic(clients, admin, topics.statuses(), workerId(), onDuty, work.isPresent());
@@ -167,7 +167,7 @@ final class ConnectRuntime implements AutoCloseable {
             doorkeeper.delayed("the connect runtime cannot start: " + e.getMessage() + "; correct the node's configuration and restart it");
             closeParts();
             return true;
-        } catch (UnfitTopicException e) {
+        } catch (UnsuitableTopicException e) {
             if (!e.getMessage().equals(lastProblem)) {
                 LOG.error("connectors are not running, will retry: {}", e.getMessage());
             }
@@ -225,7 +225,7 @@ final class ConnectRuntime implements AutoCloseable {
         if (tasks == null) {
             return;
         }
-        tasks.look();
+        tasks.requestReconcile();
         synchronized (leading) {
             boolean leads = onDuty.getAsBoolean();
             if (leads && herder != null) {

@@ -14,7 +14,7 @@ public final class Activator implements BundleActivator {
     @Override
     public void start(BundleContext context) {
         NodeConfig config = NodeConfig.of(context);
-        cluster = new RemoteCluster(context, ClusterSettings.of(config), OwnIdentity.of(context, config));
+        cluster = new RemoteCluster(context, ClusterSettings.of(config), LocalIdentity.of(context, config));
         context.registerService(HealthCheck.class, cluster, null);
         cluster.start();
     }

@@ -9,8 +9,8 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.plugin.PluginScope;
 import io.millrace.remote.group.Group;
 import io.millrace.remote.group.Identity;
-import io.millrace.remote.group.Rights;
-import io.millrace.remote.group.Trouble;
+import io.millrace.remote.group.AccessErrors;
+import io.millrace.remote.group.WaitReporter;
 import io.millrace.remote.log.RemoteLogs;
 import io.millrace.remote.settings.ClusterSettings;
 import java.time.Duration;
@@ -33,17 +33,17 @@ import org.slf4j.LoggerFactory;
 final class RemoteCluster implements HealthCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
-    private static final int ANSWER_SECONDS = 10;
-    private static final long PAUSE_MILLIS = 1_000;
+    private static final int REQUEST_TIMEOUT_SECONDS = 10;
+    private static final long RETRY_BACKOFF_MS = 1_000;
 
     private final BundleContext context;
     private final ClusterSettings settings;
     private final Identity identity;
     private final List<ServiceRegistration<?>> services = new ArrayList<>();
-    private final ServiceRegistration<HttpResource> waiting;
-    private final Thread opening = Thread.ofPlatform().daemon().name("kafka-cluster").unstarted(this::open);
-    private final Trouble unreached;
-    private volatile boolean reached;
+    private final ServiceRegistration<HttpResource> waitingResource;
+    private final Thread connectThread = Thread.ofPlatform().daemon().name("kafka-cluster").unstarted(this::open);
+    private final WaitReporter connectionWait;
+    private volatile boolean connected;
     private volatile Group group;
     private Admin admin;
     private RemoteLogs logs;
@@ -52,39 +52,39 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
         this.context = context;
         this.settings = settings;
         this.identity = identity;
-        this.unreached = new Trouble("waiting for the Kafka cluster at " + settings.bootstrap());
-        this.waiting = context.registerService(HttpResource.class, new WaitingResource(this::trouble), null);
+        this.connectionWait = new WaitReporter("waiting for the Kafka cluster at " + settings.bootstrap());
+        this.waitingResource = context.registerService(HttpResource.class, new WaitingResource(this::problem), null);
     }
 
     /** Returns why connectors cannot run on this node, or an empty string if they can. */
-    private String trouble() {
+    private String problem() {
         Group joined = group;
-        return joined == null ? unreached.reason() : joined.problem();
+        return joined == null ? connectionWait.reason() : joined.problem();
     }
 
     void start() {
-        opening.start();
+        connectThread.start();
     }
 
     private void open() {
         try (var _ = PluginScope.of(Admin.class.getClassLoader())) {
-            String clusterId = reach();
+            String clusterId = connect();
             NodeConfig config = NodeConfig.of(context);
             Set<String> names = ClusterSettings.stateTopics(config);
             StateTopics topics = new StateTopics(admin, clusterId, names, config.data().resolve(StateTopics.FILE));
             // Check before anything recreates a lost topic.
-            for (Optional<String> obstacle = topics.obstacle(); obstacle.isPresent(); obstacle = topics.obstacle()) {
-                say(obstacle.get());
-                Thread.sleep(PAUSE_MILLIS);
+            for (Optional<String> problem = topics.startupProblem(); problem.isPresent(); problem = topics.startupProblem()) {
+                reportWaiting(problem.get());
+                Thread.sleep(RETRY_BACKOFF_MS);
             }
-            reached = true;
-            unreached.ends(System.currentTimeMillis());
+            connected = true;
+            connectionWait.onFinished(System.currentTimeMillis());
             LOG.info("connected to the Kafka cluster {} at {}", clusterId, settings.bootstrap());
             logs = new RemoteLogs(settings, admin);
             group = new Group(settings, admin, identity);
             group.start();
             group.awaitJoined();
-            unregister(waiting);
+            unregister(waitingResource);
             synchronized (services) {
                 services.add(context.registerService(LocalLogs.class, logs, null));
                 services.add(context.registerService(Cluster.class, group, null));
@@ -97,28 +97,28 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
         }
     }
 
-    private String reach() throws InterruptedException {
+    private String connect() throws InterruptedException {
         while (true) {
             try {
                 if (admin == null) {
                     admin = Admin.create(settings.client("millrace-admin"));
                 }
-                return admin.describeCluster().clusterId().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+                return admin.describeCluster().clusterId().get(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
-                say(e.getCause() instanceof UnsupportedVersionException old ? "the cluster is too old, Kafka 2.4 or later is required: " + old.getMessage()
-                        : e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException ? "no broker responds" : Rights.told(e.getCause(), "DESCRIBE on the cluster"));
+                reportWaiting(e.getCause() instanceof UnsupportedVersionException unsupported ? "the cluster is too old, Kafka 2.4 or later is required: " + unsupported.getMessage()
+                        : e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException ? "no broker responds" : AccessErrors.describe(e.getCause(), "DESCRIBE on the cluster"));
             } catch (TimeoutException e) {
-                say("no broker responds");
+                reportWaiting("no broker responds");
             } catch (KafkaException e) {
                 Throwable cause = e.getCause() == null ? e : e.getCause();
-                say(cause.getMessage());
+                reportWaiting(cause.getMessage());
             }
-            Thread.sleep(PAUSE_MILLIS);
+            Thread.sleep(RETRY_BACKOFF_MS);
         }
     }
 
-    private void say(String why) {
-        String line = unreached.lasts(why, System.currentTimeMillis());
+    private void reportWaiting(String reason) {
+        String line = connectionWait.onWaiting(reason, System.currentTimeMillis());
         if (!line.isEmpty()) {
             LOG.warn(line);
         }
@@ -126,16 +126,16 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
 
     @Override
     public List<Finding> findings() {
-        String why = trouble();
-        State state = !why.isEmpty() ? State.DEGRADED : reached ? State.OK : State.STARTING;
-        return List.of(new Finding("kafka cluster", settings.bootstrap(), state, why));
+        String reason = problem();
+        State state = !reason.isEmpty() ? State.DEGRADED : connected ? State.OK : State.STARTING;
+        return List.of(new Finding("kafka cluster", settings.bootstrap(), state, reason));
     }
 
     @Override
     public void close() throws InterruptedException {
-        opening.interrupt();
-        opening.join(Duration.ofSeconds(1));
-        unregister(waiting);
+        connectThread.interrupt();
+        connectThread.join(Duration.ofSeconds(1));
+        unregister(waitingResource);
         synchronized (services) {
             services.reversed().forEach(RemoteCluster::unregister);
         }

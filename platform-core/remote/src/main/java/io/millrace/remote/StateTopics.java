@@ -39,9 +39,9 @@ final class StateTopics implements HealthCheck {
     static final String FILE = "state-topics.properties";
 
     private static final Logger LOG = LoggerFactory.getLogger(StateTopics.class);
-    private static final int ANSWER_SECONDS = 10;
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final int REQUEST_TIMEOUT_SECONDS = 10;
+    private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
     private final Admin admin;
     private final String clusterId;
@@ -57,7 +57,7 @@ final class StateTopics implements HealthCheck {
     }
 
     /** Returns why the node must not start on these topics: one is lost, or the check could not be completed. */
-    Optional<String> obstacle() throws InterruptedException {
+    Optional<String> startupProblem() throws InterruptedException {
         try {
             return Files.exists(file) ? check().stream().findFirst() : Optional.empty();
         } catch (ExecutionException | TimeoutException | IOException e) {
@@ -67,10 +67,10 @@ final class StateTopics implements HealthCheck {
 
     /** Checks until the thread is interrupted; more often at first, while the topics are being created. */
     void watch() throws InterruptedException {
-        Duration pause = FIRST_PAUSE;
+        Duration interval = INITIAL_INTERVAL;
         while (true) {
-            Thread.sleep(pause);
-            pause = Duration.ofSeconds(Math.min(pause.toSeconds() + 1, LONGEST_PAUSE.toSeconds()));
+            Thread.sleep(interval);
+            interval = Duration.ofSeconds(Math.min(interval.toSeconds() + 1, MAX_INTERVAL.toSeconds()));
             List<Finding> before = findings;
             try {
                 check();
@@ -85,7 +85,7 @@ final class StateTopics implements HealthCheck {
 
     /** @return a message for each lost topic */
     private List<String> check() throws InterruptedException, ExecutionException, TimeoutException, IOException {
-        Properties known = read();
+        Properties knownIds = read();
         List<String> losses = new ArrayList<>();
         List<Finding> found = new ArrayList<>();
         boolean isChanged = false;
@@ -95,17 +95,17 @@ final class StateTopics implements HealthCheck {
                 continue;
             }
             String key = clusterId + "/" + name;
-            Optional<String> loss = topic.loss(known.getProperty(key))
-                    .map(what -> what + "; to continue with the current state, remove the topic's line from " + file);
+            Optional<String> loss = topic.loss(knownIds.getProperty(key))
+                    .map(message -> message + "; to continue with the current state, remove the topic's line from " + file);
             loss.ifPresent(losses::add);
             loss.or(topic::risk).ifPresent(problem -> found.add(finding(name, problem)));
             if (loss.isEmpty() && topic.isUsable()) {
-                isChanged |= !topic.id().equals(known.setProperty(key, topic.id()));
+                isChanged |= !topic.id().equals(knownIds.setProperty(key, topic.id()));
             }
         }
         findings = List.copyOf(found);
         if (isChanged) {
-            write(known);
+            write(knownIds);
         }
         return losses;
     }
@@ -141,20 +141,20 @@ final class StateTopics implements HealthCheck {
     }
 
     private Properties read() throws IOException {
-        Properties known = new Properties();
+        Properties knownIds = new Properties();
         if (Files.exists(file)) {
             try (Reader reader = Files.newBufferedReader(file)) {
-                known.load(reader);
+                knownIds.load(reader);
             }
         }
-        return known;
+        return knownIds;
     }
 
-    private void write(Properties known) throws IOException {
+    private void write(Properties knownIds) throws IOException {
         Path next = file.resolveSibling(FILE + ".new");
         try (var writer = Files.newBufferedWriter(next, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
                 StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC)) {
-            known.store(writer, "CLUSTER/TOPIC=ID of the topics that hold this node's state");
+            knownIds.store(writer, "CLUSTER/TOPIC=ID of the topics that hold this node's state");
         }
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -164,7 +164,7 @@ final class StateTopics implements HealthCheck {
     }
 
     private static <T> T get(KafkaFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {
-        return future.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+        return future.get(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override

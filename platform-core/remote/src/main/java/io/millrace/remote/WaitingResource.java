@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Serves the Connect REST paths with status 503 and the reason until the node has joined the group. */
-record WaitingResource(Supplier<String> trouble) implements HttpResource {
+record WaitingResource(Supplier<String> problem) implements HttpResource {
 
     @Override
     public Set<String> paths() {
@@ -17,7 +17,7 @@ record WaitingResource(Supplier<String> trouble) implements HttpResource {
 
     @Override
     public HttpAnswer handle(HttpCall call) {
-        String why = trouble.get();
-        throw new HttpError(503, "this node is waiting for the Kafka cluster" + (why.isEmpty() ? "" : ": " + why));
+        String reason = problem.get();
+        throw new HttpError(503, "this node is waiting for the Kafka cluster" + (reason.isEmpty() ? "" : ": " + reason));
     }
 }

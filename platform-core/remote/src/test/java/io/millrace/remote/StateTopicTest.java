@@ -14,7 +14,7 @@ class StateTopicTest {
     }
 
     @Test
-    void anotherIdIsAnotherTopicUnlessTheClusterHadNoIds() {
+    void aChangedIdMeansARecreatedTopicUnlessTheClusterHadNoIds() {
         StateTopic topic = new StateTopic("configs", "b", "compact");
         assertThat(topic.loss("a")).get().asString().contains("created again");
         assertThat(topic.loss("b")).isEmpty();

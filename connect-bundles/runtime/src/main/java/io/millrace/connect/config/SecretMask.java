@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 record SecretMask(Map<String, String> replacements) {
 
     /** Shorter secrets occur inside words by chance, so they are replaced only as whole words. */
-    static final int SHORTEST_PART = 6;
+    static final int MIN_SUBSTRING_LENGTH = 6;
 
     SecretMask {
         replacements = Map.copyOf(replacements);
@@ -34,6 +34,6 @@ record SecretMask(Map<String, String> replacements) {
 
     private static String pattern(String secret) {
         String quoted = Pattern.quote(secret);
-        return secret.length() >= SHORTEST_PART ? quoted : "(?<!\\p{Alnum})" + quoted + "(?!\\p{Alnum})";
+        return secret.length() >= MIN_SUBSTRING_LENGTH ? quoted : "(?<!\\p{Alnum})" + quoted + "(?!\\p{Alnum})";
     }
 }

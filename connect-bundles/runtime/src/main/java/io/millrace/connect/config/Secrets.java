@@ -32,14 +32,14 @@ public final class Secrets {
 
     /** Least recently used first. Guarded by the class's monitor. */
     private static final LinkedHashMap<String, String> KNOWN = new LinkedHashMap<>(16, 0.75f, true);
-    private static volatile SecretMask known = new SecretMask(Map.of());
+    private static volatile SecretMask currentMask = new SecretMask(Map.of());
 
     private Secrets() {
     }
 
     /** @return the text with variables, or {@code [hidden]}, in place of secrets; null for null */
     public static String mask(String text) {
-        return known.apply(text);
+        return currentMask.apply(text);
     }
 
     static void remember(Variables.Resolved config) {
@@ -62,7 +62,7 @@ public final class Secrets {
             KNOWN.pollFirstEntry();
         }
         if (isNew) {
-            known = new SecretMask(KNOWN);
+            currentMask = new SecretMask(KNOWN);
         }
     }
 
@@ -77,7 +77,7 @@ public final class Secrets {
             found.put(value.strip(), HIDDEN);
         }
         if (value.length() <= MAX_LENGTH) {
-            EMBEDDED.forEach(form -> form.matcher(value).results().forEach(match -> found.put(match.group(1), HIDDEN)));
+            EMBEDDED.forEach(pattern -> pattern.matcher(value).results().forEach(match -> found.put(match.group(1), HIDDEN)));
         }
         config.secrets().forEach((secret, variable) -> {
             if (value.contains(secret) && !value.equals(config.raw().get(key))) {

@@ -75,7 +75,7 @@ public final class Variables {
             }
             Map<String, String> parts = new HashMap<>(secrets);
             // Shorter ones are parts of words by chance.
-            parts.keySet().removeIf(secret -> secret.length() < SecretMask.SHORTEST_PART);
+            parts.keySet().removeIf(secret -> secret.length() < SecretMask.MIN_SUBSTRING_LENGTH);
             return new SecretMask(parts).apply(value);
         }
 
@@ -88,7 +88,7 @@ public final class Variables {
         String masked(String key, String message) {
             Map<String, String> shown = new HashMap<>();
             secrets.forEach((secret, variable) -> shown.put(secret.strip(), variable));
-            shown.keySet().removeIf(secret -> secret.length() < SecretMask.SHORTEST_PART);
+            shown.keySet().removeIf(secret -> secret.length() < SecretMask.MIN_SUBSTRING_LENGTH);
             if (key != null) {
                 shown.putAll(Secrets.of(this, key));
             }

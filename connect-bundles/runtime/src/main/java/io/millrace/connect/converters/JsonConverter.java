@@ -12,60 +12,60 @@ import org.apache.kafka.connect.json.JsonConverterConfig;
 
 /**
  * A faster version of Kafka's JSON converter that produces the same bytes. Everything that depends only on the schema
- * is computed once per schema instead of once per record: the {@link JsonForm} for its values, and the serialized
+ * is computed once per schema instead of once per record: the {@link JsonValueWriter} for its values, and the serialized
  * schema, which precedes every record and is several times as long as a table row. JSON without a schema is read by a
  * {@link JsonReader}.
  */
 public final class JsonConverter extends org.apache.kafka.connect.json.JsonConverter {
 
-    private static final int MOST_SCHEMAS = 200;
-    private static final int MOST_KEPT_BYTES = 1 << 20;
+    private static final int MAX_CACHED_SCHEMAS = 200;
+    private static final int MAX_REUSED_BUFFER_BYTES = 1 << 20;
     /** Marks a schema that was seen only once. Some sources create a new schema for every record. */
-    private static final Known SEEN = new Known(null, null, null);
+    private static final CachedSchema SEEN_ONCE = new CachedSchema(null, null, null);
 
-    private final org.apache.kafka.connect.json.JsonConverter payloads = new org.apache.kafka.connect.json.JsonConverter();
+    private final org.apache.kafka.connect.json.JsonConverter payloadConverter = new org.apache.kafka.connect.json.JsonConverter();
     /** Guarded by itself. */
-    private final Map<Schema, Known> schemas = new IdentityHashMap<>();
-    private final AtomicReference<JsonBytes> spare = new AtomicReference<>();
-    private volatile Known last = SEEN;
+    private final Map<Schema, CachedSchema> schemas = new IdentityHashMap<>();
+    private final AtomicReference<JsonBytes> spareBuffer = new AtomicReference<>();
+    private volatile CachedSchema last = SEEN_ONCE;
     private JsonConverterConfig config;
     /** Whether the user configured one schema for all records. */
-    private boolean givenSchema;
+    private boolean hasFixedSchema;
 
     /** @param head all bytes before the payload */
-    private record Known(Schema schema, byte[] head, JsonForm form) {}
+    private record CachedSchema(Schema schema, byte[] head, JsonValueWriter writer) {}
 
     @Override
     public void configure(Map<String, ?> settings) {
         super.configure(settings);
         config = new JsonConverterConfig(settings);
-        givenSchema = config.schemaContent() != null;
+        hasFixedSchema = config.schemaContent() != null;
         Map<String, Object> plain = new HashMap<>(settings);
         plain.put(JsonConverterConfig.SCHEMAS_ENABLE_CONFIG, false);
-        payloads.configure(plain);
+        payloadConverter.configure(plain);
     }
 
     @Override
     public byte[] fromConnectData(String topic, Schema schema, Object value) {
-        Known known = schema == null || value == null || givenSchema ? SEEN : known(topic, schema, value);
-        if (known == SEEN) {
+        CachedSchema cached = schema == null || value == null || hasFixedSchema ? SEEN_ONCE : lookUp(topic, schema, value);
+        if (cached == SEEN_ONCE) {
             return super.fromConnectData(topic, schema, value);
         }
-        JsonBytes json = spare.getAndSet(null);
+        JsonBytes json = spareBuffer.getAndSet(null);
         if (json == null) {
             json = new JsonBytes();
         }
         json.clear();
-        json.raw(known.head);
-        known.form.write(value, json);
-        if (known.head.length > 0) {
-            json.raw((byte) '}');
+        json.writeRaw(cached.head);
+        cached.writer.write(value, json);
+        if (cached.head.length > 0) {
+            json.writeRaw((byte) '}');
         }
-        byte[] whole = json.toArray();
-        if (json.capacity() <= MOST_KEPT_BYTES) {
-            spare.set(json);
+        byte[] serialized = json.toArray();
+        if (json.capacity() <= MAX_REUSED_BUFFER_BYTES) {
+            spareBuffer.set(json);
         }
-        return whole;
+        return serialized;
     }
 
     @Override
@@ -80,27 +80,27 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
         return super.toConnectData(topic, value);
     }
 
-    private Known known(String topic, Schema schema, Object value) {
-        Known latest = last;
+    private CachedSchema lookUp(String topic, Schema schema, Object value) {
+        CachedSchema latest = last;
         if (latest.schema == schema) {
             return latest;
         }
         synchronized (schemas) {
-            Known known = schemas.get(schema);
-            if (known == null) {
-                if (schemas.size() >= MOST_SCHEMAS) {
+            CachedSchema cached = schemas.get(schema);
+            if (cached == null) {
+                if (schemas.size() >= MAX_CACHED_SCHEMAS) {
                     schemas.clear();
                 }
-                known = SEEN;
-                schemas.put(schema, known);
-            } else if (known == SEEN) {
-                known = new Known(schema, head(topic, schema, value), new JsonForm(schema, config, payloads));
-                schemas.put(schema, known);
+                cached = SEEN_ONCE;
+                schemas.put(schema, cached);
+            } else if (cached == SEEN_ONCE) {
+                cached = new CachedSchema(schema, head(topic, schema, value), new JsonValueWriter(schema, config, payloadConverter));
+                schemas.put(schema, cached);
             }
-            if (known != SEEN) {
-                last = known;
+            if (cached != SEEN_ONCE) {
+                last = cached;
             }
-            return known;
+            return cached;
         }
     }
 
@@ -109,7 +109,7 @@ public final class JsonConverter extends org.apache.kafka.connect.json.JsonConve
         if (!config.schemasEnabled()) {
             return new byte[0];
         }
-        byte[] whole = super.fromConnectData(topic, schema, value);
-        return Arrays.copyOf(whole, whole.length - payloads.fromConnectData(topic, schema, value).length - 1);
+        byte[] serialized = super.fromConnectData(topic, schema, value);
+        return Arrays.copyOf(serialized, serialized.length - payloadConverter.fromConnectData(topic, schema, value).length - 1);
     }
 }

@@ -25,17 +25,17 @@ final class JsonReader {
      */
     static Object read(byte[] json) throws IOException {
         try (JsonParser parser = JSON.createParser(json)) {
-            return value(parser, parser.nextToken());
+            return readValue(parser, parser.nextToken());
         }
     }
 
-    private static Object value(JsonParser parser, JsonToken token) throws IOException {
+    private static Object readValue(JsonParser parser, JsonToken token) throws IOException {
         return switch (token) {
-            case START_OBJECT -> object(parser);
-            case START_ARRAY -> array(parser);
+            case START_OBJECT -> readObject(parser);
+            case START_ARRAY -> readArray(parser);
             case VALUE_STRING -> parser.getText();
             case VALUE_NUMBER_INT -> parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? parser.getBigIntegerValue().longValue() : parser.getLongValue();
-            case VALUE_NUMBER_FLOAT -> real(parser);
+            case VALUE_NUMBER_FLOAT -> readDouble(parser);
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             case VALUE_NULL -> null;
@@ -44,23 +44,23 @@ final class JsonReader {
     }
 
     /** Kafka's converter goes through {@link java.math.BigDecimal}, which has no negative zero and limits the range. */
-    private static double real(JsonParser parser) throws IOException {
+    private static double readDouble(JsonParser parser) throws IOException {
         double value = parser.getDoubleValue();
         return value == 0 || Double.isInfinite(value) ? parser.getDecimalValue().doubleValue() : value;
     }
 
-    private static Map<Object, Object> object(JsonParser parser) throws IOException {
+    private static Map<Object, Object> readObject(JsonParser parser) throws IOException {
         Map<Object, Object> object = new HashMap<>();
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-            object.put(name, value(parser, parser.nextToken()));
+            object.put(name, readValue(parser, parser.nextToken()));
         }
         return object;
     }
 
-    private static List<Object> array(JsonParser parser) throws IOException {
+    private static List<Object> readArray(JsonParser parser) throws IOException {
         List<Object> array = new ArrayList<>();
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
-            array.add(value(parser, token));
+            array.add(readValue(parser, token));
         }
         return array;
     }

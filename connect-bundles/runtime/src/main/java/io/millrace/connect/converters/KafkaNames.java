@@ -5,10 +5,10 @@ public final class KafkaNames {
 
     private KafkaNames() {}
 
-    public static String of(Class<?> running) {
-        if (running == JsonConverter.class) {
+    public static String of(Class<?> type) {
+        if (type == JsonConverter.class) {
             return org.apache.kafka.connect.json.JsonConverter.class.getName();
         }
-        return StandIn.class.isAssignableFrom(running) ? "org.apache.kafka.connect.converters." + running.getSimpleName() : running.getName();
+        return StandIn.class.isAssignableFrom(type) ? "org.apache.kafka.connect.converters." + type.getSimpleName() : type.getName();
     }
 }

@@ -27,21 +27,21 @@ final class ConnectorExecution {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorExecution.class);
 
-    private static final long SHORTEST_TTL_MS = 1_000;
+    private static final long MIN_TTL_MS = 1_000;
 
     private final Node node;
     private final ConnectorConfigs configs;
     private final String connector;
     private final AbandonableCalls calls;
     /** The plugins that supply any of its classes. */
-    private final Set<Plugin> uses = ConcurrentHashMap.newKeySet();
+    private final Set<Plugin> plugins = ConcurrentHashMap.newKeySet();
     private final Tasks tasks;
 
     private volatile ConnectorInstance instance;
-    private volatile String remark = "";
+    private volatile String settingsWarning = "";
     /** The resolved settings of the instance. */
     private Variables.Resolved resolved;
-    private Resting resting = Resting.NONE;
+    private PausedConnectorHook pauseHook = PausedConnectorHook.NONE;
 
     /** @param host null unless a group of nodes shares the tasks */
     ConnectorExecution(Node node, ConnectorConfigs configs, TaskHost host, String connector, ActiveTopics topics) {
@@ -53,12 +53,12 @@ final class ConnectorExecution {
     }
 
     boolean uses(Plugin plugin) {
-        return uses.contains(plugin);
+        return plugins.contains(plugin);
     }
 
     private void use(Provided provided) {
         if (provided.plugin() != null) {
-            uses.add(provided.plugin());
+            plugins.add(provided.plugin());
         }
     }
 
@@ -72,8 +72,8 @@ final class ConnectorExecution {
     }
 
     /** Returns a warning about settings that are probably misspelled, or an empty string. */
-    String remark() {
-        return remark;
+    String settingsWarning() {
+        return settingsWarning;
     }
 
     /**
@@ -82,42 +82,42 @@ final class ConnectorExecution {
      * @param callbacks receives the instance's calls to the runtime
      * @return the number of tasks
      */
-    int start(Catalog.Entry entry, Variables.Resolved settings, ConnectorContexts.Calls back) throws InterruptedException {
+    int start(Catalog.Entry entry, Variables.Resolved settings, ConnectorContexts.Calls callbacks) throws InterruptedException {
         use(entry.provided());
         resolved = settings;
         ConnectorConfig config = new ConnectorConfig(node.settings().rules().defaults().applied(settings.values()), entry.kind() == Kind.SINK);
-        instance = ConnectorInstance.start(node, entry, config, calls, back);
-        List<Map<String, String>> wanted = instance.taskConfigs();
-        List<Map<String, String>> shown = resolved.restored(wanted);
-        if (!tasks.serve(instance, wanted, shown)) {
-            tasks.start(instance, wanted, shown, false);
+        instance = ConnectorInstance.start(node, entry, config, calls, callbacks);
+        List<Map<String, String>> taskConfigs = instance.taskConfigs();
+        List<Map<String, String>> displayConfigs = resolved.restored(taskConfigs);
+        if (!tasks.isUpToDate(instance, taskConfigs, displayConfigs)) {
+            tasks.start(instance, taskConfigs, displayConfigs, false);
         }
-        return wanted.size();
+        return taskConfigs.size();
     }
 
     /** Asks the instance for its current task configurations and applies them. */
     void reconfigure(boolean paused) throws InterruptedException {
-        List<Map<String, String>> wanted = instance.taskConfigs();
-        List<Map<String, String>> shown = resolved.restored(wanted);
-        if (!tasks.serve(instance, wanted, shown)) {
-            LOG.info("connector {}: reconfiguring tasks, from {} to {} task(s)", connector, tasks.shown().size(), wanted.size());
-            tasks.start(instance, wanted, shown, paused);
+        List<Map<String, String>> taskConfigs = instance.taskConfigs();
+        List<Map<String, String>> displayConfigs = resolved.restored(taskConfigs);
+        if (!tasks.isUpToDate(instance, taskConfigs, displayConfigs)) {
+            LOG.info("connector {}: reconfiguring tasks, from {} to {} task(s)", connector, tasks.displayConfigs().size(), taskConfigs.size());
+            tasks.start(instance, taskConfigs, displayConfigs, paused);
         }
     }
 
     /** Returns how long the values of its variables are valid, or empty if they are not reloaded. */
     OptionalLong timeToLiveMs() {
-        return instance.config().reloads() && resolved.ttlMs() < Long.MAX_VALUE ? OptionalLong.of(Math.max(SHORTEST_TTL_MS, resolved.ttlMs())) : OptionalLong.empty();
+        return instance.config().reloads() && resolved.ttlMs() < Long.MAX_VALUE ? OptionalLong.of(Math.max(MIN_TTL_MS, resolved.ttlMs())) : OptionalLong.empty();
     }
 
     /** Warns only of unknown settings that resemble a known one. Others may be passed on, to a driver for example. */
-    void remarkOnSettings() throws InterruptedException {
-        String before = remark;
-        String likely = instance.unknownSettings().stream().filter(setting -> setting.meant() != null).map(UnknownSettings.Unknown::toString)
+    void warnAboutUnknownSettings() throws InterruptedException {
+        String before = settingsWarning;
+        String misspelled = instance.unknownSettings().stream().filter(setting -> setting.meant() != null).map(UnknownSettings.Unknown::toString)
                 .collect(Collectors.joining(", "));
-        remark = likely.isEmpty() ? "" : "its class does not define " + likely;
-        if (!remark.isEmpty() && !remark.equals(before)) {
-            LOG.warn("connector {}: {}", connector, remark);
+        settingsWarning = misspelled.isEmpty() ? "" : "its class does not define " + misspelled;
+        if (!settingsWarning.isEmpty() && !settingsWarning.equals(before)) {
+            LOG.warn("connector {}: {}", connector, settingsWarning);
         }
     }
 
@@ -136,15 +136,15 @@ final class ConnectorExecution {
         tasks.park(List.of());
     }
 
-    boolean rests() {
-        return resting != Resting.NONE;
+    boolean hasPauseHook() {
+        return pauseHook != PausedConnectorHook.NONE;
     }
 
     /** @param hook runs until the next {@link #stop} */
-    void rest(Resting work) {
-        resting = work;
-        if (work.provided() != null) {
-            use(work.provided());
+    void setPauseHook(PausedConnectorHook hook) {
+        pauseHook = hook;
+        if (hook.provided() != null) {
+            use(hook.provided());
         }
     }
 
@@ -166,8 +166,8 @@ final class ConnectorExecution {
     void stop() throws InterruptedException {
         tasks.stop();
         stopInstance();
-        resting.end(connector);
-        resting = Resting.NONE;
-        uses.clear();
+        pauseHook.stop(connector);
+        pauseHook = PausedConnectorHook.NONE;
+        plugins.clear();
     }
 }

@@ -38,12 +38,12 @@ public final class Copies {
         if (herder.find(name).isPresent()) {
             throw new HttpError(409, "a copy or connector named " + name + " already exists; choose another name");
         }
-        Map<?, ?> found = check(name, settings);
-        if (found.get("problems") instanceof List<?> problems && !problems.isEmpty()) {
+        Map<?, ?> result = check(name, settings);
+        if (result.get("problems") instanceof List<?> problems && !problems.isEmpty()) {
             throw new HttpError(400, "copy " + name + " was not created:" + problems.stream().map(problem -> "\n  " + problem).collect(Collectors.joining()));
         }
         herder.put(name, config(name, settings), TargetState.STARTED, false);
-        return found;
+        return result;
     }
 
     /** Returns the copy's own status, overridden by what only the runtime knows: a pause or a failed task. */
@@ -94,7 +94,7 @@ public final class Copies {
                 .orElseThrow(() -> new HttpError(409, "copies need the plugin cdc; install it"));
         try {
             Map<String, String> resolved = node.settings().rules().defaults().applied(node.variables().resolve(config).values());
-            return (Map<?, ?>) OwnMethods.call(method, entry.provided(), node.settings().callLimit(), method, resolved).orElseThrow();
+            return (Map<?, ?>) ConnectorHooks.call(method, entry.provided(), node.settings().callLimit(), method, resolved).orElseThrow();
         } catch (ConfigException e) {
             throw new HttpError(400, e.getMessage());
         }

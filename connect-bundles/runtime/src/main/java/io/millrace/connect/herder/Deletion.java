@@ -26,7 +26,7 @@ final class Deletion {
     static void of(HostedConnector connector, Node node) throws InterruptedException {
         String name = connector.name();
         try {
-            Optional<OwnMethods.Target> target = OwnMethods.find(connector, node);
+            Optional<ConnectorHooks.Target> target = ConnectorHooks.find(connector, node);
             if (target.isEmpty()) {
                 LOG.warn("connector {} was deleted while its plugin is not installed; any external resources that it created remain", name);
             } else if (tell(name, target.get().entry().provided(), target.get().config(), LIMIT) && target.get().entry().kind() == Kind.SOURCE) {
@@ -39,6 +39,6 @@ final class Deletion {
 
     /** @return whether the positions that are stored of a source lead nowhere any more */
     static boolean tell(String connector, Provided provided, Map<String, String> config, Duration limit) throws InterruptedException {
-        return OwnMethods.call("delete-" + connector, provided, limit, METHOD, config).equals(Optional.of(true));
+        return ConnectorHooks.call("delete-" + connector, provided, limit, METHOD, config).equals(Optional.of(true));
     }
 }

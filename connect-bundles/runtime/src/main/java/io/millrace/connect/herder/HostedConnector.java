@@ -82,7 +82,7 @@ final class HostedConnector {
     }
 
     Status status() {
-        return new Status(name, state, version(), trace, execution.remark(), type(), execution.tasks().statuses());
+        return new Status(name, state, version(), trace, execution.settingsWarning(), type(), execution.tasks().statuses());
     }
 
     /** As of now; another start makes others. */
@@ -92,7 +92,7 @@ final class HostedConnector {
 
     /** All tasks that it has or had in this process. */
     List<TaskId> former() {
-        return execution.tasks().former();
+        return execution.tasks().knownIds();
     }
 
     private String type() {
@@ -119,7 +119,7 @@ final class HostedConnector {
     /** The tasks' settings, with variables in place of what they stand for. */
     Map<TaskId, Map<String, String>> taskSettings() {
         Map<TaskId, Map<String, String>> all = new LinkedHashMap<>();
-        for (Map<String, String> settings : execution.tasks().shown()) {
+        for (Map<String, String> settings : execution.tasks().displayConfigs()) {
             all.put(new TaskId(name, all.size()), settings);
         }
         return all;
@@ -133,7 +133,7 @@ final class HostedConnector {
 
     /** Does what the target state wants, from whatever state. */
     void start() throws InterruptedException {
-        operations.serially(() -> {
+        operations.runExclusively(() -> {
             execution.stop();
             operations.nextGeneration();
             if (target != TargetState.STARTED) {
@@ -144,7 +144,7 @@ final class HostedConnector {
                 } else {
                     execution.parkTasks();
                 }
-                execution.rest(Resting.of(this, node));
+                execution.setPauseHook(PausedConnectorHook.start(this, node));
                 return;
             }
             try {
@@ -157,9 +157,9 @@ final class HostedConnector {
 
     /** As {@link #start}, because somebody wants it: former failures do not count any more. */
     void startAnew() throws InterruptedException {
-        operations.serially(() -> {
+        operations.runExclusively(() -> {
             restarts.forget();
-            execution.tasks().renew();
+            execution.tasks().invalidate();
             start();
         });
     }
@@ -171,7 +171,7 @@ final class HostedConnector {
      * @param failed numbers of tasks to restart if they still fail
      */
     void restart(boolean itself, Set<Integer> failed) throws InterruptedException {
-        operations.serially(() -> {
+        operations.runExclusively(() -> {
             for (TaskRunner.Status task : execution.tasks().statuses()) {
                 if (failed.contains(task.id().task()) && task.state() == RunState.FAILED) {
                     restartTask(task.id().task());
@@ -200,12 +200,12 @@ final class HostedConnector {
 
     /** Starts it if it does not run yet, for want of a plugin or because nothing has started it. One that somebody else started meanwhile is left alone. */
     void startWaiting() throws InterruptedException {
-        operations.serially(() -> {
+        operations.runExclusively(() -> {
             boolean runs = execution.entry().isPresent();
             if (!runs && state == RunState.UNASSIGNED) {
                 start();
-            } else if (target != TargetState.STARTED && !runs && !execution.rests()) {
-                execution.rest(Resting.of(this, node));
+            } else if (target != TargetState.STARTED && !runs && !execution.hasPauseHook()) {
+                execution.setPauseHook(PausedConnectorHook.start(this, node));
             }
         });
     }
@@ -228,7 +228,7 @@ final class HostedConnector {
         int count = execution.start(found.get(), resolved, new Calls(operations.generation()));
         startedNanos = System.nanoTime();
         become(RunState.RUNNING, "");
-        execution.remarkOnSettings();
+        execution.warnAboutUnknownSettings();
         // Its tasks go on unless what the variables stand for is another then.
         execution.timeToLiveMs().ifPresent(ttlMs -> inBackground("reload", this::restartInstance, () -> Thread.sleep(ttlMs)));
         LOG.info("connector {} is running with {} task(s)", name, count);
@@ -276,7 +276,7 @@ final class HostedConnector {
     /** Stops all of it and lets go of its plugins; the target state stays. Does not wait for plugin code that is at work for a start. */
     void stop() throws InterruptedException {
         execution.abandonCall();
-        operations.serially(() -> {
+        operations.runExclusively(() -> {
             operations.nextGeneration();
             execution.stop();
             become(target == TargetState.STOPPED ? RunState.STOPPED : RunState.UNASSIGNED, trace);
@@ -291,7 +291,7 @@ final class HostedConnector {
     }
 
     void target(TargetState wanted) throws InterruptedException {
-        operations.serially(() -> {
+        operations.runExclusively(() -> {
             TargetState before = target;
             target = wanted;
             if (wanted == TargetState.STOPPED || before == TargetState.STOPPED || execution.entry().isEmpty() || state == RunState.FAILED) {

@@ -32,14 +32,14 @@ final class HostedTask {
     private final TaskId id;
     private final Map<String, String> settings;
     private final TaskCounters counters;
-    private final Set<Plugin> uses = ConcurrentHashMap.newKeySet();
+    private final Set<Plugin> plugins = ConcurrentHashMap.newKeySet();
     /** Written before the runner. */
     private volatile boolean sink;
     private volatile TaskRunner runner;
     /** The status while there is no runner. */
-    private volatile TaskRunner.Status waits;
-    private volatile boolean ending;
-    private volatile boolean ended;
+    private volatile TaskRunner.Status pendingStatus;
+    private volatile boolean stopping;
+    private volatile boolean terminated;
     private boolean paused;
 
     /** @param settings the task's configuration, with unresolved variables */
@@ -48,7 +48,7 @@ final class HostedTask {
         this.id = id;
         this.settings = settings;
         this.counters = counters;
-        this.waits = status(RunState.UNASSIGNED, "");
+        this.pendingStatus = status(RunState.UNASSIGNED, "");
     }
 
     private TaskRunner.Status status(RunState state, String trace) {
@@ -65,8 +65,8 @@ final class HostedTask {
     }
 
     TaskRunner.Status status() {
-        TaskRunner made = runner;
-        return made == null ? waits : made.status();
+        TaskRunner created = runner;
+        return created == null ? pendingStatus : created.status();
     }
 
     boolean isSink() {
@@ -74,45 +74,45 @@ final class HostedTask {
     }
 
     boolean uses(Plugin plugin) {
-        return uses.contains(plugin);
+        return plugins.contains(plugin);
     }
 
-    boolean isEnding() {
-        return ending;
+    boolean isStopping() {
+        return stopping;
     }
 
-    boolean hasEnded() {
-        return ended;
+    boolean hasStopped() {
+        return terminated;
     }
 
     /** Applies the connector's target state. If the task cannot be created yet, the next call retries. */
-    void follow(Stored connector) {
-        boolean pauses = connector.target() == TargetState.PAUSED;
+    void applyTargetState(Stored connector) {
+        boolean shouldPause = connector.target() == TargetState.PAUSED;
         if (runner != null) {
-            if (pauses != paused) {
-                runner.pause(pauses);
+            if (shouldPause != paused) {
+                runner.pause(shouldPause);
             }
-        } else if (pauses) {
+        } else if (shouldPause) {
             // A paused task must not even connect to its external system.
-            become(RunState.PAUSED, "");
+            transitionTo(RunState.PAUSED, "");
         } else {
             try {
-                make(connector);
+                createRunner(connector);
             } catch (RuntimeException | LinkageError e) {
-                become(RunState.FAILED, Traces.of(e));
+                transitionTo(RunState.FAILED, Traces.of(e));
             }
         }
-        paused = pauses;
+        paused = shouldPause;
     }
 
-    private void become(RunState state, String trace) {
-        TaskRunner.Status before = waits;
+    private void transitionTo(RunState state, String trace) {
+        TaskRunner.Status before = pendingStatus;
         if (before.state() != state || !before.trace().equals(trace)) {
-            waits = status(state, trace);
+            pendingStatus = status(state, trace);
             if (state == RunState.FAILED) {
                 LOG.warn("task {} cannot start, will retry: {}", id, Traces.reason(trace));
             }
-            changed(waits);
+            publishStatus(pendingStatus);
         }
     }
 
@@ -120,23 +120,23 @@ final class HostedTask {
      * Publishes the status again if the status topic has a different one. A partitioned node that comes back stops its
      * old tasks and may publish that after this node has started them.
      */
-    void tellUnlessTold() {
-        TaskRunner.Status now = status();
-        node.statuses().told(id.connector(), id.task()).filter(last -> !node.workerId().equals(last.worker()) || !last.state().equals(now.state().name()))
-                .ifPresent(_ -> changed(now));
+    void republishStatusIfStale() {
+        TaskRunner.Status current = status();
+        node.statuses().told(id.connector(), id.task()).filter(last -> !node.workerId().equals(last.worker()) || !last.state().equals(current.state().name()))
+                .ifPresent(_ -> publishStatus(current));
     }
 
-    private void changed(TaskRunner.Status status) {
+    private void publishStatus(TaskRunner.Status status) {
         node.statuses().task(id.connector(), id.task(), status.state().name(), status.state() == RunState.FAILED ? status.trace() : "", status.version());
     }
 
-    private void make(Stored connector) {
+    private void createRunner(Stored connector) {
         Map<String, String> values = node.settings().rules().defaults().applied(node.variables().resolve(connector.config()).values());
         String className = String.valueOf(values.get(ConnectorConfig.CONNECTOR_CLASS));
         Optional<Catalog.Entry> entry = node.catalog().find(Validation.CONNECTORS, className, VersionRequirement.of(values.get(ConnectorConfig.CONNECTOR_VERSION)));
         if (entry.isEmpty()) {
             // The plugin may still be starting.
-            become(RunState.UNASSIGNED, "waiting for the plugin of " + className + "; install it, or correct connector.class");
+            transitionTo(RunState.UNASSIGNED, "waiting for the plugin of " + className + "; install it, or correct connector.class");
             return;
         }
         Provided provided = entry.get().provided();
@@ -144,42 +144,42 @@ final class HostedTask {
         ConnectorConfig config = new ConnectorConfig(values, sink);
         node.settings().rules().overrides().check(config.values());
         use(provided);
-        Map<String, String> own = node.variables().resolve(settings).values();
-        TaskSetup setup = new TaskSetup(id, config, own, provided.besides(String.valueOf(own.get(TASK_CLASS))), provided.loader(), node.catalog().at(provided.plugin()),
+        Map<String, String> taskConfig = node.variables().resolve(settings).values();
+        TaskSetup setup = new TaskSetup(id, config, taskConfig, provided.besides(String.valueOf(taskConfig.get(TASK_CLASS))), provided.loader(), node.catalog().at(provided.plugin()),
                 node.clients(), node.admin(), node.offsets(), counters, this::use, topic -> node.statuses().uses(id.connector(), id.task(), topic),
                 node.taskOptions(config, !sink && config.transactionBoundary().equals("connector")));
-        TaskRunner made = new TaskRunner(setup, sink, false, node.settings().restarts(), node.settings().stopLimit(), this::changed);
-        made.start();
-        runner = made;
+        TaskRunner created = new TaskRunner(setup, sink, false, node.settings().restarts(), node.settings().stopLimit(), this::publishStatus);
+        created.start();
+        runner = created;
     }
 
     private void use(Provided provided) {
         if (provided.plugin() != null) {
-            uses.add(provided.plugin());
+            plugins.add(provided.plugin());
         }
     }
 
     /** Blocks until the task has stopped. */
     void stop() throws InterruptedException {
-        ending = true;
+        stopping = true;
         TaskRunner stopped = runner;
         if (stopped != null) {
             stopped.stop();
         }
-        ended = true;
+        terminated = true;
     }
 
     /** Runs {@link #stop} in the background, then the callback. */
-    void end(Runnable then) {
-        if (!ending) {
-            ending = true;
+    void stopAsync(Runnable onStopped) {
+        if (!stopping) {
+            stopping = true;
             Thread.ofVirtual().name("connect-stop-" + id).start(() -> {
                 try {
                     stop();
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 } finally {
-                    then.run();
+                    onStopped.run();
                 }
             });
         }

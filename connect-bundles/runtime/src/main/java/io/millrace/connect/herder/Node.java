@@ -30,7 +30,7 @@ public record Node(KafkaClients clients, Admin admin, InternalTopics topics, Sou
      */
     TaskSetup.TaskOptions taskOptions(ConnectorConfig config, boolean marks) {
         String own = config.values().get(OWN_OFFSETS);
-        if (topics.offsets().isForeign() && own != null && !own.isBlank()) {
+        if (topics.offsets().isExternal() && own != null && !own.isBlank()) {
             throw new ConnectException("connector " + config.name() + " stores its offsets in topic " + own + " (" + OWN_OFFSETS + "), which is not supported; remove the"
                     + " setting: Kafka Connect workers also write these offsets to " + topics.offsets().name());
         }

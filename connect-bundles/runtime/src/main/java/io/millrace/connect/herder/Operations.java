@@ -28,7 +28,7 @@ final class Operations {
     }
 
     /** Runs the operation under the lock. Operations may be nested. */
-    void serially(Operation what) throws InterruptedException {
+    void runExclusively(Operation what) throws InterruptedException {
         call(() -> {
             what.run();
             return null;
@@ -60,12 +60,12 @@ final class Operations {
      * @param expectedGeneration the step is skipped if the generation has changed by then
      * @param before             runs first, without the lock; used for waiting
      */
-    void inBackground(String what, long of, Operation step, Operation before) {
+    void inBackground(String what, long expectedGeneration, Operation step, Operation before) {
         Thread.ofVirtual().name("connect-" + what + "-" + connector).start(() -> {
             try {
                 before.run();
-                serially(() -> {
-                    if (generation == of) {
+                runExclusively(() -> {
+                    if (generation == expectedGeneration) {
                         step.run();
                     }
                 });

@@ -20,20 +20,20 @@ import org.slf4j.LoggerFactory;
 public final class SharedPlugins implements PluginHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedPlugins.class);
-    private static final long HEALTHY_WITHIN_MS = 15_000;
-    private static final long LOOK_MS = 20;
+    private static final long HEALTH_TIMEOUT_MS = 15_000;
+    private static final long POLL_INTERVAL_MS = 20;
 
     private final Node node;
     private final TaskHost host;
     private final Supplier<Herder> herder;
-    private final long watchedMs;
+    private final long observationMs;
 
     /** @param herder supplies null while another node runs the connector instances */
-    public SharedPlugins(Node node, TaskHost host, Supplier<Herder> herder, Duration watched) {
+    public SharedPlugins(Node node, TaskHost host, Supplier<Herder> herder, Duration observation) {
         this.node = node;
         this.host = host;
         this.herder = herder;
-        this.watchedMs = watched.toMillis();
+        this.observationMs = observation.toMillis();
     }
 
     @Override
@@ -44,18 +44,18 @@ public final class SharedPlugins implements PluginHost {
     @Override
     public void arrived(Plugin plugin) {
         node.catalog().add(plugin);
-        Herder leading = herder.get();
-        if (leading != null) {
-            leading.startWaiting();
+        Herder localHerder = herder.get();
+        if (localHerder != null) {
+            localHerder.startWaiting();
         }
-        host.look();
+        host.requestReconcile();
     }
 
     @Override
     public void validate(Plugin current, Plugin candidate) throws PluginException {
-        Herder leading = herder.get();
-        if (leading != null) {
-            new ConnectPlugins(leading, Duration.ofMillis(watchedMs)).validate(current, candidate);
+        Herder localHerder = herder.get();
+        if (localHerder != null) {
+            new ConnectPlugins(localHerder, Duration.ofMillis(observationMs)).validate(current, candidate);
         }
     }
 
@@ -77,10 +77,10 @@ public final class SharedPlugins implements PluginHost {
     }
 
     private Set<TaskId> move(Plugin from, Plugin to) throws InterruptedException {
-        Herder leading = herder.get();
-        Collection<HostedConnector> connectors = leading == null ? List.of() : leading.using(from);
+        Herder localHerder = herder.get();
+        Collection<HostedConnector> connectors = localHerder == null ? List.of() : localHerder.using(from);
         Herder.together(connectors, HostedConnector::stop);
-        Set<TaskId> moved = host.without(from, () -> {
+        Set<TaskId> moved = host.restartAround(from, () -> {
             node.catalog().remove(from);
             node.catalog().add(to);
         });
@@ -90,8 +90,8 @@ public final class SharedPlugins implements PluginHost {
 
     /** @return the problem, or empty if all moved tasks that are still on this node are healthy */
     private Optional<String> awaitHealth(Set<TaskId> moved) throws InterruptedException {
-        long began = System.currentTimeMillis();
-        long wellSince = -1;
+        long startMs = System.currentTimeMillis();
+        long healthySince = -1;
         while (true) {
             long now = System.currentTimeMillis();
             List<TaskRunner.Status> tasks = moved.stream().flatMap(id -> host.status(id.connector(), id.task()).stream()).toList();
@@ -99,26 +99,26 @@ public final class SharedPlugins implements PluginHost {
             if (failed.isPresent()) {
                 return Optional.of("task " + failed.get().id() + " failed: " + Traces.reason(failed.get().trace()));
             }
-            boolean well = tasks.stream().allMatch(task -> task.state() == RunState.RUNNING || task.state() == RunState.PAUSED);
-            wellSince = !well ? -1 : wellSince < 0 ? now : wellSince;
-            if (well && (moved.isEmpty() || now - wellSince >= watchedMs)) {
+            boolean healthy = tasks.stream().allMatch(task -> task.state() == RunState.RUNNING || task.state() == RunState.PAUSED);
+            healthySince = !healthy ? -1 : healthySince < 0 ? now : healthySince;
+            if (healthy && (moved.isEmpty() || now - healthySince >= observationMs)) {
                 return Optional.empty();
             }
-            if (!well && now - began >= HEALTHY_WITHIN_MS) {
-                return Optional.of("its tasks are not running after " + HEALTHY_WITHIN_MS + " ms");
+            if (!healthy && now - startMs >= HEALTH_TIMEOUT_MS) {
+                return Optional.of("its tasks are not running after " + HEALTH_TIMEOUT_MS + " ms");
             }
-            Thread.sleep(LOOK_MS);
+            Thread.sleep(POLL_INTERVAL_MS);
         }
     }
 
     @Override
     public void withdraw(Plugin plugin) {
-        Herder leading = herder.get();
-        List<HostedConnector> orphans = leading == null ? List.of() : leading.using(plugin);
+        Herder localHerder = herder.get();
+        List<HostedConnector> orphans = localHerder == null ? List.of() : localHerder.using(plugin);
         try {
             Herder.together(orphans, HostedConnector::stop);
             // Restarted tasks no longer find their class and report in their status which plugin they are waiting for.
-            host.without(plugin, () -> node.catalog().remove(plugin));
+            host.restartAround(plugin, () -> node.catalog().remove(plugin));
             Herder.together(orphans, HostedConnector::start);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

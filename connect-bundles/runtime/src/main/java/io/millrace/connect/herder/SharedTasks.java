@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 final class SharedTasks implements Tasks {
 
     /** Bounds the wait, because a dead node never reports that its tasks have stopped. */
-    private static final Duration END_LIMIT = Duration.ofSeconds(8);
-    private static final long LOOK_MS = 20;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
+    private static final long POLL_INTERVAL_MS = 20;
     private static final TaskCounters.Snapshot UNKNOWN = new TaskCounters().snapshot();
 
     private final Node node;
@@ -25,7 +25,7 @@ final class SharedTasks implements Tasks {
     private final TaskHost host;
     private final String connector;
     /** Accessed only by the connector's operations. */
-    private boolean renews;
+    private boolean forceRecreate;
 
     SharedTasks(Node node, ConnectorConfigs configs, TaskHost host, String connector) {
         this.node = node;
@@ -41,60 +41,60 @@ final class SharedTasks implements Tasks {
 
     @Override
     public List<TaskRunner.Status> statuses() {
-        return IntStream.range(0, shown().size()).mapToObj(this::status).toList();
+        return IntStream.range(0, displayConfigs().size()).mapToObj(this::status).toList();
     }
 
     private TaskRunner.Status status(int number) {
         return host.status(connector, number).orElseGet(() -> node.statuses().told(connector, number)
-                .map(told -> new TaskRunner.Status(new TaskId(connector, number), RunState.of(told.state()), System.currentTimeMillis(), told.version(), told.trace(),
-                        true, 0, told.state().equals("FAILED") ? System.currentTimeMillis() : 0, "", UNKNOWN, told.worker()))
+                .map(published -> new TaskRunner.Status(new TaskId(connector, number), RunState.of(published.state()), System.currentTimeMillis(), published.version(), published.trace(),
+                        true, 0, published.state().equals("FAILED") ? System.currentTimeMillis() : 0, "", UNKNOWN, published.worker()))
                 .orElseGet(() -> new TaskRunner.Status(new TaskId(connector, number), RunState.UNASSIGNED, System.currentTimeMillis(), null, "", false, 0, 0, "", UNKNOWN)));
     }
 
     @Override
-    public List<Map<String, String>> shown() {
+    public List<Map<String, String>> displayConfigs() {
         return configs.taskSet(connector).map(TaskSet::settings).orElse(List.of());
     }
 
     @Override
-    public List<TaskId> former() {
-        return IntStream.range(0, Math.max(shown().size(), host.highest(connector) + 1)).mapToObj(number -> new TaskId(connector, number)).toList();
+    public List<TaskId> knownIds() {
+        return IntStream.range(0, Math.max(displayConfigs().size(), host.highestTaskNumber(connector) + 1)).mapToObj(number -> new TaskId(connector, number)).toList();
     }
 
     @Override
     public void park(List<Map<String, String>> settings) {
-        host.look();
+        host.requestReconcile();
     }
 
     @Override
-    public boolean serve(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown) {
-        return !renews && configs.isCurrent(connector) && mayBeShown.equals(shown());
+    public boolean isUpToDate(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings) {
+        return !forceRecreate && configs.isCurrent(connector) && displaySettings.equals(displayConfigs());
     }
 
     @Override
-    public void start(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown, boolean paused) throws InterruptedException {
+    public void start(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings, boolean paused) throws InterruptedException {
         // Throws if the connector requires something that is not available.
         instance.taskOptions();
-        configs.putTasksAnew(connector, mayBeShown);
-        node.statuses().tasks(connector, mayBeShown.size());
-        renews = false;
-        host.look();
+        configs.putTasksAnew(connector, displaySettings);
+        node.statuses().tasks(connector, displaySettings.size());
+        forceRecreate = false;
+        host.requestReconcile();
     }
 
     @Override
-    public void renew() {
-        renews = true;
+    public void invalidate() {
+        forceRecreate = true;
     }
 
     /** The node that runs a task reads the connector's target state itself. */
     @Override
     public void pause(boolean paused) {
-        host.look();
+        host.requestReconcile();
     }
 
     @Override
     public boolean restart(int number, boolean paused) {
-        if (number < 0 || number >= shown().size()) {
+        if (number < 0 || number >= displayConfigs().size()) {
             return false;
         }
         host.restart(connector, number);
@@ -104,10 +104,10 @@ final class SharedTasks implements Tasks {
     /** Tasks keep running across a change of leader. Only if they were removed does this wait for them to stop. */
     @Override
     public void stop() throws InterruptedException {
-        host.look();
-        long limit = System.nanoTime() + END_LIMIT.toNanos();
-        while (!configs.wanted().containsKey(connector) && (host.has(connector) || node.statuses().anyRuns(connector)) && System.nanoTime() < limit) {
-            Thread.sleep(LOOK_MS);
+        host.requestReconcile();
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        while (!configs.wanted().containsKey(connector) && (host.has(connector) || node.statuses().anyRuns(connector)) && System.nanoTime() < deadline) {
+            Thread.sleep(POLL_INTERVAL_MS);
         }
     }
 }

@@ -60,12 +60,12 @@ final class TaskGroup implements Tasks {
     }
 
     @Override
-    public List<Map<String, String>> shown() {
+    public List<Map<String, String>> displayConfigs() {
         return shown;
     }
 
     @Override
-    public List<TaskId> former() {
+    public List<TaskId> knownIds() {
         return counters.keySet().stream().map(number -> new TaskId(connector, number)).toList();
     }
 
@@ -114,7 +114,7 @@ final class TaskGroup implements Tasks {
     }
 
     @Override
-    public boolean serve(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown) {
+    public boolean isUpToDate(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown) {
         return Made.of(instance).equals(made) && settings.equals(settings());
     }
 
@@ -124,7 +124,7 @@ final class TaskGroup implements Tasks {
     }
 
     @Override
-    public void renew() {
+    public void invalidate() {
         made = null;
     }
 

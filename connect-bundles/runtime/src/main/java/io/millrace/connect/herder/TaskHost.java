@@ -33,7 +33,7 @@ public final class TaskHost implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TaskHost.class);
     /** The retry interval for tasks that could not be created. */
-    private static final long LOOK_AGAIN_SECONDS = 5;
+    private static final long RETRY_INTERVAL_SECONDS = 5;
     /** The kind of shared value with which a node requests the restart of a task on any node. */
     private static final String RESTARTS = "restarts";
 
@@ -46,8 +46,8 @@ public final class TaskHost implements AutoCloseable {
     private final Map<Part, HostedTask> tasks = new ConcurrentHashMap<>();
     private final Map<TaskId, TaskCounters> counters = new ConcurrentHashMap<>();
     private final Semaphore changes = new Semaphore(1);
-    private final Thread looking = Thread.ofPlatform().daemon().name("connect-tasks").unstarted(this::run);
-    private final Thread following = Thread.ofPlatform().daemon().name("connect-config-reader").unstarted(this::follow);
+    private final Thread reconciler = Thread.ofPlatform().daemon().name("connect-tasks").unstarted(this::run);
+    private final Thread configReader = Thread.ofPlatform().daemon().name("connect-config-reader").unstarted(this::readConfigs);
     private volatile boolean closing;
 
     /** @param cluster the cluster whose nodes share the tasks through {@code work} */
@@ -59,20 +59,20 @@ public final class TaskHost implements AutoCloseable {
     }
 
     public void start() {
-        looking.start();
-        following.start();
+        reconciler.start();
+        configReader.start();
     }
 
     /** Schedules a reconciliation, because something may have changed. */
-    public void look() {
+    public void requestReconcile() {
         changes.release();
     }
 
-    private void follow() {
+    private void readConfigs() {
         try {
             while (!closing) {
                 if (configs.follow()) {
-                    look();
+                    requestReconcile();
                 }
             }
         } catch (InterruptedException | RuntimeException e) {
@@ -85,10 +85,10 @@ public final class TaskHost implements AutoCloseable {
     private void run() {
         try {
             while (!closing) {
-                changes.tryAcquire(LOOK_AGAIN_SECONDS, TimeUnit.SECONDS);
+                changes.tryAcquire(RETRY_INTERVAL_SECONDS, TimeUnit.SECONDS);
                 changes.drainPermits();
                 if (!closing) {
-                    adjustIfPossible();
+                    tryReconcile();
                 }
             }
         } catch (InterruptedException e) {
@@ -96,33 +96,33 @@ public final class TaskHost implements AutoCloseable {
         }
     }
 
-    private void adjustIfPossible() {
+    private void tryReconcile() {
         try {
-            adjust();
+            reconcile();
         } catch (RuntimeException e) {
             LOG.error("cannot apply this node's task assignment, will retry", e);
         }
     }
 
     /** The monitor is also held while a plugin is replaced, so no task starts during the replacement. */
-    private synchronized void adjust() {
+    private synchronized void reconcile() {
         Map<String, TaskSet> sets = configs.wanted();
         work.plan(parts(sets));
-        Set<Part> own = new HashSet<>(work.own());
-        own.removeIf(part -> !sets.containsKey(part.work()) || sets.get(part.work()).version() != part.version());
-        Set<String> restarted = asked();
+        Set<Part> assigned = new HashSet<>(work.own());
+        assigned.removeIf(part -> !sets.containsKey(part.work()) || sets.get(part.work()).version() != part.version());
+        Set<String> restarted = newRestartRequests();
         Set<TaskId> before = ids();
         tasks.forEach((part, task) -> {
-            if (!own.contains(part) || restarted.contains(key(part.work(), part.number()))) {
-                task.end(this::look);
+            if (!assigned.contains(part) || restarted.contains(key(part.work(), part.number()))) {
+                task.stopAsync(this::requestReconcile);
             }
         });
-        tasks.values().removeIf(HostedTask::hasEnded);
-        for (Part part : own) {
-            HostedTask task = tasks.computeIfAbsent(part, _ -> make(part, sets.get(part.work()).settings().get(part.number())));
-            if (!task.isEnding()) {
-                configs.find(part.work()).ifPresent(task::follow);
-                task.tellUnlessTold();
+        tasks.values().removeIf(HostedTask::hasStopped);
+        for (Part part : assigned) {
+            HostedTask task = tasks.computeIfAbsent(part, _ -> createTask(part, sets.get(part.work()).settings().get(part.number())));
+            if (!task.isStopping()) {
+                configs.find(part.work()).ifPresent(task::applyTargetState);
+                task.republishStatusIfStale();
             }
         }
         work.does(Set.copyOf(tasks.keySet()));
@@ -134,7 +134,7 @@ public final class TaskHost implements AutoCloseable {
     }
 
     private Set<TaskId> ids() {
-        return tasks.values().stream().filter(task -> !task.isEnding()).map(HostedTask::id).collect(Collectors.toSet());
+        return tasks.values().stream().filter(task -> !task.isStopping()).map(HostedTask::id).collect(Collectors.toSet());
     }
 
     private static Set<Part> parts(Map<String, TaskSet> sets) {
@@ -147,22 +147,22 @@ public final class TaskHost implements AutoCloseable {
         return parts;
     }
 
-    private HostedTask make(Part part, Map<String, String> settings) {
+    private HostedTask createTask(Part part, Map<String, String> settings) {
         TaskId id = new TaskId(part.work(), part.number());
         return new HostedTask(node, id, settings, counters.computeIfAbsent(id, _ -> new TaskCounters()));
     }
 
     /** Returns the tasks whose restart was requested since the last call. */
-    private Set<String> asked() {
-        Map<String, byte[]> known = restarts;
+    private Set<String> newRestartRequests() {
+        Map<String, byte[]> previous = restarts;
         restarts = cluster.isShared() ? cluster.values(RESTARTS) : null;
-        if (known == null || restarts == null) {
+        if (previous == null || restarts == null) {
             // Requests from before the first read have already been handled.
             return Set.of();
         }
-        Set<String> news = new HashSet<>(restarts.keySet());
-        news.removeIf(task -> Arrays.equals(restarts.get(task), known.get(task)));
-        return news;
+        Set<String> requested = new HashSet<>(restarts.keySet());
+        requested.removeIf(task -> Arrays.equals(restarts.get(task), previous.get(task)));
+        return requested;
     }
 
     private static String key(String connector, int number) {
@@ -180,46 +180,46 @@ public final class TaskHost implements AutoCloseable {
 
     /** Returns the runners ordered by task number. */
     List<TaskRunner> runners(String connector) {
-        return tasks.entrySet().stream().filter(each -> each.getKey().work().equals(connector) && each.getValue().runner() != null)
-                .sorted(Comparator.comparingInt(each -> each.getKey().number())).map(each -> each.getValue().runner()).toList();
+        return tasks.entrySet().stream().filter(entry -> entry.getKey().work().equals(connector) && entry.getValue().runner() != null)
+                .sorted(Comparator.comparingInt(entry -> entry.getKey().number())).map(entry -> entry.getValue().runner()).toList();
     }
 
     /** Returns empty if the task is not on this node. */
     Optional<TaskRunner.Status> status(String connector, int number) {
-        return tasks.entrySet().stream().filter(each -> each.getKey().work().equals(connector) && each.getKey().number() == number && !each.getValue().isEnding())
-                .findAny().map(each -> each.getValue().status());
+        return tasks.entrySet().stream().filter(entry -> entry.getKey().work().equals(connector) && entry.getKey().number() == number && !entry.getValue().isStopping())
+                .findAny().map(entry -> entry.getValue().status());
     }
 
     /** Returns the highest task number of the connector that this process has run, or -1. */
-    int highest(String connector) {
+    int highestTaskNumber(String connector) {
         return counters.keySet().stream().filter(id -> id.connector().equals(connector)).mapToInt(TaskId::task).max().orElse(-1);
     }
 
     /** Restarts the task on whichever node runs it. */
     void restart(String connector, int number) {
-        if (!endHere(connector, number) && cluster.isShared()) {
+        if (!stopLocally(connector, number) && cluster.isShared()) {
             cluster.put(RESTARTS, key(connector, number), Long.toString(System.currentTimeMillis()).getBytes(StandardCharsets.US_ASCII));
         }
     }
 
-    private synchronized boolean endHere(String connector, int number) {
-        List<HostedTask> found = tasks.entrySet().stream().filter(each -> each.getKey().work().equals(connector) && each.getKey().number() == number)
+    private synchronized boolean stopLocally(String connector, int number) {
+        List<HostedTask> found = tasks.entrySet().stream().filter(entry -> entry.getKey().work().equals(connector) && entry.getKey().number() == number)
                 .map(Map.Entry::getValue).toList();
-        found.forEach(task -> task.end(this::look));
+        found.forEach(task -> task.stopAsync(this::requestReconcile));
         return !found.isEmpty();
     }
 
     /** Stops the tasks that use the plugin, runs the step, and restarts them. Returns their ids. */
-    synchronized Set<TaskId> without(Plugin plugin, Runnable step) throws InterruptedException {
+    synchronized Set<TaskId> restartAround(Plugin plugin, Runnable step) throws InterruptedException {
         Set<TaskId> stopped = stop(task -> task.uses(plugin));
         step.run();
-        look();
+        requestReconcile();
         return stopped;
     }
 
-    private Set<TaskId> stop(Predicate<HostedTask> which) throws InterruptedException {
+    private Set<TaskId> stop(Predicate<HostedTask> filter) throws InterruptedException {
         Map<TaskId, Thread> stopping = new HashMap<>();
-        tasks.values().stream().filter(which).forEach(task -> stopping.put(task.id(), Thread.ofVirtual().start(() -> {
+        tasks.values().stream().filter(filter).forEach(task -> stopping.put(task.id(), Thread.ofVirtual().start(() -> {
             try {
                 task.stop();
             } catch (InterruptedException e) {
@@ -229,7 +229,7 @@ public final class TaskHost implements AutoCloseable {
         for (Thread thread : stopping.values()) {
             thread.join();
         }
-        tasks.values().removeIf(HostedTask::hasEnded);
+        tasks.values().removeIf(HostedTask::hasStopped);
         return Set.copyOf(stopping.keySet());
     }
 
@@ -237,8 +237,8 @@ public final class TaskHost implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         closing = true;
-        look();
-        looking.join();
+        requestReconcile();
+        reconciler.join();
         synchronized (this) {
             stop(_ -> true);
         }

@@ -1,7 +1,7 @@
 package io.millrace.connect.herder;
 
 import io.millrace.api.plugin.PluginScope;
-import io.millrace.connect.client.MissingRight;
+import io.millrace.connect.client.MissingPermission;
 import io.millrace.connect.sink.SinkWorker;
 import io.millrace.connect.source.FormerTransactions;
 import io.millrace.connect.source.SourceWorker;
@@ -129,7 +129,7 @@ final class TaskRunner {
                     LOG.warn("task {}: failed while stopping; uncommitted records will be redelivered: {}", setup.id(), e.toString());
                     return;
                 }
-                Throwable told = MissingRight.named(e, sink, () -> FormerTransactions.id(setup.options().topics(), setup.id()));
+                Throwable told = MissingPermission.explain(e, sink, () -> FormerTransactions.id(setup.options().topics(), setup.id()));
                 if (!awaitRestart(told, failures.failed(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since[0])), failures.failures())) {
                     return;
                 }

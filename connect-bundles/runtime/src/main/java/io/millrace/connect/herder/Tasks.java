@@ -14,10 +14,10 @@ interface Tasks {
     List<TaskRunner.Status> statuses();
 
     /** Returns the task configurations with unresolved variables, safe to display. Also valid during a restart. */
-    List<Map<String, String>> shown();
+    List<Map<String, String>> displayConfigs();
 
     /** Returns all current and former tasks that this process knows of. */
-    List<TaskId> former();
+    List<TaskId> knownIds();
 
     /** Registers these tasks without creating them until the connector is resumed. */
     void park(List<Map<String, String>> settings);
@@ -27,13 +27,13 @@ interface Tasks {
      *
      * @param displaySettings the settings with unresolved variables
      */
-    boolean serve(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown);
+    boolean isUpToDate(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings);
 
     /** Stores the task configurations and replaces the running tasks. */
-    void start(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> mayBeShown, boolean paused) throws InterruptedException;
+    void start(ConnectorInstance instance, List<Map<String, String>> settings, List<Map<String, String>> displaySettings, boolean paused) throws InterruptedException;
 
     /** Makes the next start recreate the tasks even if nothing has changed. */
-    void renew();
+    void invalidate();
 
     void pause(boolean paused);
 

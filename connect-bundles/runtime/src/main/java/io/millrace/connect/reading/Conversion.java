@@ -37,7 +37,7 @@ import org.apache.kafka.connect.storage.Converter;
 final class Conversion implements AutoCloseable {
 
     /** Records that are not converted by then get a timeout error. */
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     private final Converter converter;
@@ -57,10 +57,10 @@ final class Conversion implements AutoCloseable {
     }
 
     List<Reading> read(String topic, List<Content> contents) {
-        long end = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         List<Reading> readings = new ArrayList<>();
         for (Content content : contents) {
-            readings.add(System.nanoTime() > end ? new Reading(null, "the conversion timed out before this record") : read(topic, content));
+            readings.add(System.nanoTime() > deadline ? new Reading(null, "the conversion timed out before this record") : read(topic, content));
         }
         return readings;
     }
@@ -71,22 +71,22 @@ final class Conversion implements AutoCloseable {
             // Converters that return no schema may return Avro's own string class.
             Object value = data.schema() == null && data.value() instanceof CharSequence text ? text.toString() : data.value();
             return new Reading(plain.fromConnectData(topic, data.schema(), value), "");
-        } catch (RuntimeException | LinkageError failed) {
-            return new Reading(null, reason(failed));
+        } catch (RuntimeException | LinkageError e) {
+            return new Reading(null, reason(e));
         }
     }
 
     /** Converts records up to the first that fails. Each one takes the schema of the one before it. */
-    List<Writing> write(String topic, List<byte[]> json, Content like) {
+    List<Writing> write(String topic, List<byte[]> json, Content template) {
         List<Writing> writings = new ArrayList<>();
-        Content last = like;
-        for (byte[] one : json) {
+        Content last = template;
+        for (byte[] item : json) {
             try {
-                Content written = write(topic, one, last);
+                Content written = write(topic, item, last);
                 writings.add(new Writing(written, ""));
                 last = written.bytes() == null ? last : written;
-            } catch (IllegalArgumentException refused) {
-                writings.add(new Writing(null, refused.getMessage()));
+            } catch (IllegalArgumentException e) {
+                writings.add(new Writing(null, e.getMessage()));
                 return writings;
             }
         }
@@ -96,102 +96,102 @@ final class Conversion implements AutoCloseable {
     /** @param example supplies the schema, unless the JSON includes one */
     Content write(String topic, byte[] json, Content example) {
         try {
-            JsonNode given = JSON.readTree(json);
-            Content like = bringsSchema(given) && !has(example, topic, "payload") ? null : example;
-            if (like == null && !(given.has("schema") && given.has("payload"))) {
+            JsonNode input = JSON.readTree(json);
+            Content template = includesSchema(input) && !hasField(example, topic, "payload") ? null : example;
+            if (template == null && !(input.has("schema") && input.has("payload"))) {
                 throw new IllegalArgumentException("no record of " + topic
                         + " has a schema that can be reused; write {\"schema\": ..., \"payload\": ...}, the format of Kafka's JsonConverter");
             }
-            SchemaAndValue data = withSchema.toConnectData(topic, like == null ? json : enveloped(topic, given, like));
-            if (like != null) {
-                compare(given, JSON.readTree(plain.fromConnectData(topic, data.schema(), data.value())), "");
+            SchemaAndValue data = withSchema.toConnectData(topic, template == null ? json : wrapInEnvelope(topic, input, template));
+            if (template != null) {
+                compare(input, JSON.readTree(plain.fromConnectData(topic, data.schema(), data.value())), "");
             }
             RecordHeaders headers = new RecordHeaders();
             byte[] bytes = converter.fromConnectData(topic, headers, data.schema(), data.value());
             Map<String, byte[]> added = new LinkedHashMap<>();
             headers.forEach(header -> added.put(header.key(), header.value()));
             return new Content(bytes, added);
-        } catch (IOException noJson) {
-            throw new IllegalArgumentException("invalid JSON: " + noJson.getMessage().lines().findFirst().orElse(""));
-        } catch (RuntimeException | LinkageError failed) {
-            throw new IllegalArgumentException(reason(failed));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("invalid JSON: " + e.getMessage().lines().findFirst().orElse(""));
+        } catch (RuntimeException | LinkageError e) {
+            throw new IllegalArgumentException(reason(e));
         }
     }
 
-    private static boolean bringsSchema(JsonNode given) {
-        return given.size() == 2 && given.has("payload") && given.path("schema").has("type");
+    private static boolean includesSchema(JsonNode input) {
+        return input.size() == 2 && input.has("payload") && input.path("schema").has("type");
     }
 
-    private boolean has(Content record, String topic, String field) {
+    private boolean hasField(Content record, String topic, String field) {
         Schema schema = record == null ? null : converter.toConnectData(topic, headers(record), record.bytes()).schema();
         return schema != null && schema.type() == Schema.Type.STRUCT && schema.field(field) != null;
     }
 
-    private byte[] enveloped(String topic, JsonNode given, Content like) throws IOException {
-        SchemaAndValue old = converter.toConnectData(topic, headers(like), like.bytes());
+    private byte[] wrapInEnvelope(String topic, JsonNode input, Content template) throws IOException {
+        SchemaAndValue old = converter.toConnectData(topic, headers(template), template.bytes());
         if (old.schema() == null) {
-            return JSON.writeValueAsBytes(JSON.createObjectNode().putNull("schema").set("payload", given));
+            return JSON.writeValueAsBytes(JSON.createObjectNode().putNull("schema").set("payload", input));
         }
         ObjectNode envelope = JSON.createObjectNode().set("schema", withSchema.asJsonSchema(old.schema()));
-        return JSON.writeValueAsBytes(envelope.set("payload", fitted(old.schema(), given, "")));
+        return JSON.writeValueAsBytes(envelope.set("payload", fitToSchema(old.schema(), input, "")));
     }
 
     /**
      * Validates the value against the schema and scales decimals. Kafka's converter silently drops unknown fields, does
      * not name a missing field, and rejects 9.5 for a decimal with scale 2.
      */
-    private static JsonNode fitted(Schema schema, JsonNode given, String at) {
-        if (Decimal.LOGICAL_NAME.equals(schema.name()) && given.isNumber()) {
+    private static JsonNode fitToSchema(Schema schema, JsonNode input, String path) {
+        if (Decimal.LOGICAL_NAME.equals(schema.name()) && input.isNumber()) {
             int scale = Integer.parseInt(schema.parameters().get(Decimal.SCALE_FIELD));
-            if (given.decimalValue().stripTrailingZeros().scale() > scale) {
-                throw new IllegalArgumentException(name(at) + " allows at most " + scale + " decimal places, but is " + given);
+            if (input.decimalValue().stripTrailingZeros().scale() > scale) {
+                throw new IllegalArgumentException(name(path) + " allows at most " + scale + " decimal places, but is " + input);
             }
-            return DecimalNode.valueOf(given.decimalValue().setScale(scale));
-        } else if (schema.type() == Schema.Type.ARRAY && given.isArray()) {
+            return DecimalNode.valueOf(input.decimalValue().setScale(scale));
+        } else if (schema.type() == Schema.Type.ARRAY && input.isArray()) {
             ArrayNode items = JSON.createArrayNode();
-            given.forEach(item -> items.add(fitted(schema.valueSchema(), item, at)));
+            input.forEach(item -> items.add(fitToSchema(schema.valueSchema(), item, path)));
             return items;
-        } else if (schema.type() != Schema.Type.STRUCT || !given.isObject()) {
-            return given;
+        } else if (schema.type() != Schema.Type.STRUCT || !input.isObject()) {
+            return input;
         }
         ObjectNode fields = JSON.createObjectNode();
-        for (Map.Entry<String, JsonNode> one : given.properties()) {
-            Field field = schema.field(one.getKey());
+        for (Map.Entry<String, JsonNode> item : input.properties()) {
+            Field field = schema.field(item.getKey());
             if (field == null) {
-                throw new IllegalArgumentException("the schema has no field " + at + one.getKey() + "; its fields are "
+                throw new IllegalArgumentException("the schema has no field " + path + item.getKey() + "; its fields are "
                         + schema.fields().stream().map(Field::name).collect(Collectors.joining(", ")));
             }
-            fields.set(one.getKey(), fitted(field.schema(), one.getValue(), at + one.getKey() + "."));
+            fields.set(item.getKey(), fitToSchema(field.schema(), item.getValue(), path + item.getKey() + "."));
         }
         for (Field field : schema.fields()) {
-            if (!given.hasNonNull(field.name()) && !field.schema().isOptional()) {
-                throw new IllegalArgumentException(at + field.name() + " is required");
+            if (!input.hasNonNull(field.name()) && !field.schema().isOptional()) {
+                throw new IllegalArgumentException(path + field.name() + " is required");
             }
         }
         return fields;
     }
 
     /** @param path empty, or ending in a dot */
-    private static String name(String at) {
-        return at.isEmpty() ? "the value" : at.substring(0, at.length() - 1);
+    private static String name(String path) {
+        return path.isEmpty() ? "the value" : path.substring(0, path.length() - 1);
     }
 
     /** Rejects values that the conversion changed: Kafka's converter turns a string in a numeric field into 0. */
-    private static void compare(JsonNode given, JsonNode taken, String at) {
-        if (given.isObject() && taken.isObject()) {
-            given.properties().forEach(field -> compare(field.getValue(), taken.path(field.getKey()), at + field.getKey() + "."));
-        } else if (given.isArray() && taken.isArray() && given.size() == taken.size()) {
-            for (int i = 0; i < given.size(); i++) {
-                compare(given.get(i), taken.get(i), at + i + ".");
+    private static void compare(JsonNode input, JsonNode converted, String path) {
+        if (input.isObject() && converted.isObject()) {
+            input.properties().forEach(field -> compare(field.getValue(), converted.path(field.getKey()), path + field.getKey() + "."));
+        } else if (input.isArray() && converted.isArray() && input.size() == converted.size()) {
+            for (int i = 0; i < input.size(); i++) {
+                compare(input.get(i), converted.get(i), path + i + ".");
             }
-        } else if (!(given.isNumber() && taken.isNumber() ? isSame(given, taken) : given.equals(taken))) {
-            throw new IllegalArgumentException(name(at) + " cannot be " + given + "; the schema would convert it to " + taken);
+        } else if (!(input.isNumber() && converted.isNumber() ? isSame(input, converted) : input.equals(converted))) {
+            throw new IllegalArgumentException(name(path) + " cannot be " + input + "; the schema would convert it to " + converted);
         }
     }
 
     /** Tolerates rounding, because a float may have fewer digits than the input. */
-    private static boolean isSame(JsonNode given, JsonNode taken) {
-        return given.decimalValue().compareTo(taken.decimalValue()) == 0 || taken.isFloatingPointNumber() && given.floatValue() == taken.floatValue();
+    private static boolean isSame(JsonNode input, JsonNode converted) {
+        return input.decimalValue().compareTo(converted.decimalValue()) == 0 || converted.isFloatingPointNumber() && input.floatValue() == converted.floatValue();
     }
 
     private static Headers headers(Content content) {

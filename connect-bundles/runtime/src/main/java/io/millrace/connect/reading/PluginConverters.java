@@ -27,7 +27,7 @@ import org.apache.kafka.common.KafkaException;
 public final class PluginConverters implements RecordConverters {
 
     /** An unresponsive schema registry must not block a page for long. */
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Set<Kind> CONVERTERS = EnumSet.of(Kind.CONVERTER);
 
     private final Catalog catalog;
@@ -56,9 +56,9 @@ public final class PluginConverters implements RecordConverters {
 
     @Override
     public Optional<Choice> used(String topic, Part part) {
-        Stream<Choice> ofConnectors = connectors.get().entrySet().stream().filter(connector -> uses(connector.getKey(), connector.getValue(), topic))
+        Stream<Choice> fromConnectors = connectors.get().entrySet().stream().filter(connector -> uses(connector.getKey(), connector.getValue(), topic))
                 .flatMap(connector -> choice(connector.getValue(), part, "connector " + connector.getKey()).stream());
-        return Stream.concat(ofConnectors, choice(Map.of(), part, "the node").stream()).filter(this::isOfPlugin).findFirst();
+        return Stream.concat(fromConnectors, choice(Map.of(), part, "the node").stream()).filter(this::isFromPlugin).findFirst();
     }
 
     private boolean uses(String connector, Map<String, String> config, String topic) {
@@ -80,10 +80,10 @@ public final class PluginConverters implements RecordConverters {
         return Optional.ofNullable(applied.get(key)).map(name -> new Choice(name, settings, origin));
     }
 
-    private boolean isOfPlugin(Choice choice) {
+    private boolean isFromPlugin(Choice choice) {
         try {
             return find(choice).filter(provided -> provided.plugin() != null).isPresent();
-        } catch (Catalog.LookupException | IllegalArgumentException unclear) {
+        } catch (Catalog.LookupException | IllegalArgumentException e) {
             return false;
         }
     }
@@ -96,48 +96,48 @@ public final class PluginConverters implements RecordConverters {
     @Override
     public Choice named(String name, Part part) {
         Part other = part == Part.KEY ? Part.VALUE : Part.KEY;
-        String sought = find(new Choice(name, Map.of(), "")).map(Provided::className).orElse(name);
+        String className = find(new Choice(name, Map.of(), "")).map(Provided::className).orElse(name);
         return Stream.of(part, other).flatMap(each -> Stream.concat(
                 connectors.get().entrySet().stream().flatMap(connector -> choice(connector.getValue(), each, "connector " + connector.getKey()).stream()),
                 choice(Map.of(), each, "the node").stream()))
-                .filter(choice -> isOfPlugin(choice) && find(choice).orElseThrow().className().equals(sought))
+                .filter(choice -> isFromPlugin(choice) && find(choice).orElseThrow().className().equals(className))
                 .findFirst().orElse(new Choice(name, Map.of(), ""));
     }
 
     @Override
-    public List<Reading> read(String topic, Part part, Choice by, List<Content> contents) throws InterruptedException {
-        return with(by, part, conversion -> conversion.read(topic, contents));
+    public List<Reading> read(String topic, Part part, Choice converter, List<Content> contents) throws InterruptedException {
+        return withConversion(converter, part, conversion -> conversion.read(topic, contents));
     }
 
     @Override
-    public List<Writing> write(String topic, Part part, Choice by, List<byte[]> json, Content like) throws InterruptedException {
-        return with(by, part, conversion -> conversion.write(topic, json, like));
+    public List<Writing> write(String topic, Part part, Choice converter, List<byte[]> json, Content template) throws InterruptedException {
+        return withConversion(converter, part, conversion -> conversion.write(topic, json, template));
     }
 
-    private <T> T with(Choice by, Part part, Function<Conversion, T> use) throws InterruptedException {
+    private <T> T withConversion(Choice converter, Part part, Function<Conversion, T> use) throws InterruptedException {
         Callable<T> call = () -> {
-            Variables.Resolved settings = variables.resolve(by.settings());
-            try (Conversion conversion = open(by, settings, part)) {
+            Variables.Resolved settings = variables.resolve(converter.settings());
+            try (Conversion conversion = open(converter, settings, part)) {
                 return use.apply(conversion);
             }
         };
         try {
-            return Isolated.call(by.name(), provided(by).loader(), LIMIT, call);
-        } catch (KafkaException | Catalog.LookupException failed) {
+            return Isolated.call(converter.name(), provided(converter).loader(), TIMEOUT, call);
+        } catch (KafkaException | Catalog.LookupException e) {
             // Keep only the message: the exception's class may belong to the plugin and would keep it in memory.
-            throw new IllegalArgumentException(Conversion.reason(failed));
+            throw new IllegalArgumentException(Conversion.reason(e));
         }
     }
 
-    private Conversion open(Choice by, Variables.Resolved settings, Part part) {
+    private Conversion open(Choice converter, Variables.Resolved settings, Part part) {
         try {
-            return Conversion.open(provided(by), settings.values(), part == Part.KEY);
-        } catch (RuntimeException failed) {
-            throw new IllegalArgumentException(settings.masked(Conversion.reason(failed)));
+            return Conversion.open(provided(converter), settings.values(), part == Part.KEY);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(settings.masked(Conversion.reason(e)));
         }
     }
 
-    private Provided provided(Choice by) {
-        return find(by).orElseThrow(() -> new IllegalArgumentException("converter " + by.name() + " was not found; install its plugin or correct the name"));
+    private Provided provided(Choice converter) {
+        return find(converter).orElseThrow(() -> new IllegalArgumentException("converter " + converter.name() + " was not found; install its plugin or correct the name"));
     }
 }

@@ -20,7 +20,7 @@ final class DetailsRest {
         routes.on("GET", "/connectors/*/details", (_, path) -> Json.answer(200, details.of(path.getFirst())));
         routes.taking("POST", "/connectors/*/signals", (call, path) -> {
             if (!Routes.hasBody(call)) {
-                return Json.answer(202, details.signal(path.getFirst(), inQuery(call)));
+                return Json.answer(202, details.signal(path.getFirst(), signalFromQuery(call)));
             }
             if (!(Json.plain(Json.body(call.body())) instanceof Map<?, ?> signal)) {
                 throw new HttpError(400, "the body must have the form {\"type\": \"...\", \"data\": {...}}");
@@ -30,7 +30,7 @@ final class DetailsRest {
     }
 
     /** {@code ?type=execute-snapshot&data-collections=public.orders}: everything but the type is data. */
-    private static Map<String, Object> inQuery(HttpCall call) {
+    private static Map<String, Object> signalFromQuery(HttpCall call) {
         Map<String, Object> signal = new LinkedHashMap<>();
         Map<String, Object> data = new LinkedHashMap<>();
         call.query().forEach((name, values) -> (name.equals("type") ? signal : data).put(name, values.size() == 1 ? values.getFirst() : values));

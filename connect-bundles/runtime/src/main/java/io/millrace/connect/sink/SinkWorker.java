@@ -61,7 +61,7 @@ public final class SinkWorker implements WorkerTask {
         try (PluginMeters meters = new PluginMeters(Map.of("connector", setup.id().connector(), "task", Integer.toString(setup.id().task())));
                 Pipeline<SinkRecord> pipeline = Pipeline.open(setup.config(), setup.catalog(), setup.uses());
                 RecordErrors recordErrors = new RecordErrors(setup);
-                UnreadPartitions unread = new UnreadPartitions(setup)) {
+                UnassignedPartitionCheck unread = new UnassignedPartitionCheck(setup)) {
             consumer = SinkGroup.consumer(setup);
             batch = new SinkBatch(setup, recordErrors);
             offsets = new SinkOffsets(setup, consumer, recordErrors);
@@ -85,7 +85,7 @@ public final class SinkWorker implements WorkerTask {
         }
     }
 
-    private void work(Pipeline<SinkRecord> pipeline, RecordErrors errors, UnreadPartitions unread, Progress progress) throws Exception {
+    private void work(Pipeline<SinkRecord> pipeline, RecordErrors errors, UnassignedPartitionCheck unread, Progress progress) throws Exception {
         long patience = 0;
         while (!stopping) {
             hooks.refreshWarnings();
@@ -93,7 +93,7 @@ public final class SinkWorker implements WorkerTask {
             poll(pipeline, patience);
             assignment.check();
             if (assignment.isGiven()) {
-                unread.look(consumer);
+                unread.check(consumer);
             }
             patience = MAX_POLL_MS;
             if (!redelivery.isOwed() || redelivery.isDue(System.nanoTime())) {

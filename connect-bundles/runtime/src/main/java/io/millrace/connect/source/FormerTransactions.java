@@ -26,7 +26,7 @@ public final class FormerTransactions {
 
     private static final Logger LOG = LoggerFactory.getLogger(FormerTransactions.class);
     private static final long LIMIT_SECONDS = 30;
-    private static final Pattern ID = Pattern.compile(InternalTopics.OWN.group() + "-(.+)-\\d{1,9}");
+    private static final Pattern ID = Pattern.compile(InternalTopics.BUILT_IN.group() + "-(.+)-\\d{1,9}");
 
     private FormerTransactions() {}
 

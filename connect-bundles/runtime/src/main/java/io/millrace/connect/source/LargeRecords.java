@@ -28,7 +28,7 @@ final class LargeRecords {
     private static final Logger LOG = LoggerFactory.getLogger(LargeRecords.class);
     private static final String TOPIC_LIMIT = "max.message.bytes";
     /** Leaves room below the default limit for the batch's and the record's own fields. */
-    private static final int ORDINARY_BYTES = 1_000_000;
+    private static final int LARGE_RECORD_THRESHOLD = 1_000_000;
     private static final int TIMEOUT_SECONDS = 30;
 
     private final TaskSetup setup;
@@ -63,7 +63,7 @@ final class LargeRecords {
         for (Header header : record.headers()) {
             bytes += length(header.value());
         }
-        return bytes > ORDINARY_BYTES;
+        return bytes > LARGE_RECORD_THRESHOLD;
     }
 
     private static int length(byte[] bytes) {
@@ -71,7 +71,7 @@ final class LargeRecords {
     }
 
     /** Called before the record is sent. */
-    void admit(ProducerRecord<byte[], byte[]> record) throws InterruptedException {
+    void raiseTopicLimitIfNeeded(ProducerRecord<byte[], byte[]> record) throws InterruptedException {
         if (limit == 0 || !isLarge(record) || setup.config().writesElsewhere() || !checked.add(record.topic())) {
             return;
         }

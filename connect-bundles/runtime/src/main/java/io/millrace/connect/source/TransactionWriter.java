@@ -133,7 +133,7 @@ final class TransactionWriter {
                 setup.topics().accept(converted.topic());
             }
             if (converted != null) {
-                large.admit(converted);
+                large.raiseTopicLimitIfNeeded(converted);
             }
             sent.send(outgoing.source(), converted);
             offsets.reached(outgoing.source().sourcePartition(), outgoing.source().sourceOffset());

@@ -120,7 +120,7 @@ public final class ConnectorConfigs implements AutoCloseable {
 
     /** Whether this node's file says what was taken over before: then what was changed since by other means stays. */
     public boolean knowsFile(String name, String digest) {
-        return files(name).knows(node, digest);
+        return files(name).isApplied(node, digest);
     }
 
     /** Settings of the tasks that the connector was last given, with variables; empty if it has none, or not all of them are known. */

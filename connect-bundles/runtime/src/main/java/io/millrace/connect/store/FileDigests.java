@@ -32,14 +32,14 @@ record FileDigests(String last, Map<String, String> byNode) {
     }
 
     /** Whether the file was already applied. A node's first file may be a copy of another node's. */
-    boolean knows(int node, String digest) {
-        String own = byNode.get(Integer.toString(node));
-        return own == null ? digest.equals(last) || byNode.containsValue(digest) : digest.equals(own);
+    boolean isApplied(int node, String digest) {
+        String previous = byNode.get(Integer.toString(node));
+        return previous == null ? digest.equals(last) || byNode.containsValue(digest) : digest.equals(previous);
     }
 
     FileDigests with(int node, String digest) {
-        Map<String, String> more = new TreeMap<>(byNode);
-        more.put(Integer.toString(node), digest);
-        return new FileDigests(knows(node, digest) ? last : digest, more);
+        Map<String, String> updated = new TreeMap<>(byNode);
+        updated.put(Integer.toString(node), digest);
+        return new FileDigests(isApplied(node, digest) ? last : digest, updated);
     }
 }

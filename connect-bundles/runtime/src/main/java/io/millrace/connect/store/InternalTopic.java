@@ -11,22 +11,22 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  */
 public record InternalTopic(String name, int partitions, short replicas, String setting) {
 
-    static InternalTopic own(String name) {
+    static InternalTopic builtIn(String name) {
         return new InternalTopic(name, 1, (short) -1, "");
     }
 
     /** @param value null for a tombstone */
     ProducerRecord<byte[], byte[]> record(byte[] key, byte[] value) {
-        return new ProducerRecord<>(name, isForeign() ? null : 0, key, value);
+        return new ProducerRecord<>(name, isExternal() ? null : 0, key, value);
     }
 
     /** Whether the topic is on an external cluster, where others may have created it or use it for something else. */
-    public boolean isForeign() {
+    public boolean isExternal() {
         return !setting.isEmpty();
     }
 
     @Override
     public String toString() {
-        return isForeign() ? "topic " + name + " (" + setting + ")" : "internal topic " + name;
+        return isExternal() ? "topic " + name + " (" + setting + ")" : "internal topic " + name;
     }
 }

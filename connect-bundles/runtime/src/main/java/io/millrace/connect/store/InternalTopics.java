@@ -15,8 +15,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 public record InternalTopics(InternalTopic configs, InternalTopic offsets, InternalTopic statuses, String group) {
 
     /** The topics on the built-in broker. */
-    public static final InternalTopics OWN = new InternalTopics(InternalTopic.own("connect-configs"), InternalTopic.own("connect-offsets"),
-            InternalTopic.own("connect-status"), "connect");
+    public static final InternalTopics BUILT_IN = new InternalTopics(InternalTopic.builtIn("connect-configs"), InternalTopic.builtIn("connect-offsets"),
+            InternalTopic.builtIn("connect-status"), "connect");
 
     /** Whether a missing topic once existed: the runtime creates configs, offsets and statuses in that order, so a later one proves it. */
     boolean isLost(InternalTopic topic, Set<String> existing) {
@@ -28,6 +28,6 @@ public record InternalTopics(InternalTopic configs, InternalTopic offsets, Inter
     public ProducerRecord<byte[], byte[]> offset(String connector, Map<String, ?> partition, Map<String, ?> offset) {
         List<Object> key = List.of(connector, partition);
         // Kafka Connect looks up an offset by its key's bytes, with the fields in the order of the connector's map.
-        return offsets.record(offsets.isForeign() ? PlainJson.writeAsGiven(key) : PlainJson.write(key), offset == null ? null : PlainJson.write(offset));
+        return offsets.record(offsets.isExternal() ? PlainJson.writeAsGiven(key) : PlainJson.write(key), offset == null ? null : PlainJson.write(offset));
     }
 }

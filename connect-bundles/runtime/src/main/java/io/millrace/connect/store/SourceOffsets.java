@@ -39,12 +39,12 @@ public final class SourceOffsets implements AutoCloseable {
     private final Map<Integer, UnstableTail> tails = new HashMap<>();
     private final InternalTopic topic;
 
-    /** @throws UnfitTopicException if the topic that is there cannot serve */
+    /** @throws UnsuitableTopicException if the topic that is there cannot serve */
     public SourceOffsets(KafkaClients clients, Admin admin, LocalLogs logs, InternalTopic topic) throws InterruptedException {
         this.logs = logs;
         this.topic = topic;
         this.log = new TopicLog(clients, admin, topic, this::apply);
-        if (topic.isForeign()) {
+        if (topic.isExternal()) {
             try {
                 log.readCommitted();
                 log.check();

@@ -53,7 +53,7 @@ public final class StatusTopic implements AutoCloseable {
      *
      * @param onDuty         whether this node has the connectors: what happens to them when they have gone to another one is not worth telling
      * @param tasksAreShared whether it tells of its tasks at any time, as other nodes do of theirs
-     * @throws UnfitTopicException if the topic that is there cannot serve
+     * @throws UnsuitableTopicException if the topic that is there cannot serve
      */
     public StatusTopic(KafkaClients clients, Admin admin, InternalTopic topic, String workerId, BooleanSupplier onDuty, boolean tasksAreShared)
             throws InterruptedException {
@@ -69,11 +69,11 @@ public final class StatusTopic implements AutoCloseable {
             log.check();
             well = true;
         } finally {
-            if (!well || !topic.isForeign()) {
+            if (!well || !topic.isExternal()) {
                 log.close();
             }
         }
-        this.others = topic.isForeign() ? log : null;
+        this.others = topic.isExternal() ? log : null;
         if (others != null) {
             Thread.ofPlatform().daemon().name("connect-reads-status").start(this::follow);
         }

@@ -53,12 +53,12 @@ final class TopicLog implements AutoCloseable {
     /** Guarded by the lock: whether the last try to follow failed. */
     private boolean unread;
 
-    /** @throws UnfitTopicException if the topic that is there cannot serve */
+    /** @throws UnsuitableTopicException if the topic that is there cannot serve */
     TopicLog(KafkaClients clients, Admin admin, InternalTopic topic, Table table) {
         this.topic = topic;
         this.admin = admin;
         this.table = table;
-        this.partitions = IntStream.range(0, TopicMaker.make(admin, topic)).mapToObj(number -> new TopicPartition(topic.name(), number)).toList();
+        this.partitions = IntStream.range(0, InternalTopicCreator.ensureExists(admin, topic)).mapToObj(number -> new TopicPartition(topic.name(), number)).toList();
         this.consumer = clients.consumer("connect-reads-" + topic.name(), Map.of("isolation.level", "read_committed", "fetch.max.wait.ms", 100));
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
@@ -112,9 +112,9 @@ final class TopicLog implements AutoCloseable {
 
     /** Call after the first reading. @throws UnfitTopicException if all that is in the topic is of another kind */
     void check() {
-        if (topic.isForeign() && stranger != null && !known) {
+        if (topic.isExternal() && stranger != null && !known) {
             String key = stranger.key() == null ? "no key" : "key " + new String(stranger.key(), StandardCharsets.UTF_8);
-            throw new UnfitTopicException(topic + " contains unrelated records, such as " + key + " at offset " + stranger.offset()
+            throw new UnsuitableTopicException(topic + " contains unrelated records, such as " + key + " at offset " + stranger.offset()
                     + "; nothing was written to it; configure another topic");
         }
     }

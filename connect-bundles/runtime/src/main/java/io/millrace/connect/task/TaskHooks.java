@@ -32,7 +32,7 @@ public final class TaskHooks {
     private final TaskSetup setup;
     private final Object task;
     private final Method warnings;
-    private long askedNanos = System.nanoTime() - WARNINGS_INTERVAL_NANOS;
+    private long lastRefreshNanos = System.nanoTime() - WARNINGS_INTERVAL_NANOS;
 
     public TaskHooks(TaskSetup setup, Object task) {
         this.setup = setup;
@@ -41,7 +41,7 @@ public final class TaskHooks {
     }
 
     public void offerPlugins() {
-        Function<Predicate<ClassLoader>, ClassLoader> finder = wanted -> setup.catalog().plugin(wanted).map(plugin -> {
+        Function<Predicate<ClassLoader>, ClassLoader> finder = filter -> setup.catalog().plugin(filter).map(plugin -> {
             setup.uses().accept(new Provided(plugin, setup.taskClass().getName()));
             return plugin.classLoader();
         }).orElse(null);
@@ -54,14 +54,14 @@ public final class TaskHooks {
 
     /** Copies the task's warnings into its status and logs the new ones, at most once a second. */
     public void refreshWarnings() {
-        if (warnings == null || System.nanoTime() - askedNanos < WARNINGS_INTERVAL_NANOS) {
+        if (warnings == null || System.nanoTime() - lastRefreshNanos < WARNINGS_INTERVAL_NANOS) {
             return;
         }
-        askedNanos = System.nanoTime();
+        lastRefreshNanos = System.nanoTime();
         List<String> current = call(warnings) instanceof List<?> list ? list.stream().map(String::valueOf).toList() : List.of();
-        List<String> known = setup.counters().warnings();
-        if (!current.equals(known)) {
-            current.stream().filter(warning -> !known.contains(warning)).forEach(warning -> LOG.warn("task {}: {}", setup.id(), warning));
+        List<String> previous = setup.counters().warnings();
+        if (!current.equals(previous)) {
+            current.stream().filter(warning -> !previous.contains(warning)).forEach(warning -> LOG.warn("task {}: {}", setup.id(), warning));
             setup.counters().warnings(current);
         }
     }

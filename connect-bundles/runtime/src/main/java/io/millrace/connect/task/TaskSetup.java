@@ -52,7 +52,7 @@ public record TaskSetup(TaskId id, ConnectorConfig config, Map<String, String> s
 
         /** On the platform's own broker. */
         public TaskOptions(boolean exactlyOnce, boolean connectorDefinesTransactions, long flushIntervalMs, ByteBudget queued) {
-            this(exactlyOnce, connectorDefinesTransactions, flushIntervalMs, queued, InternalTopics.OWN);
+            this(exactlyOnce, connectorDefinesTransactions, flushIntervalMs, queued, InternalTopics.BUILT_IN);
         }
     }
 }

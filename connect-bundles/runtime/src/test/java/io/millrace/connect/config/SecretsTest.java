@@ -32,7 +32,7 @@ class SecretsTest {
             database.password   | postgres                                 | org.postgresql     | org.postgresql
             topics              | ${env:TOPIC}                             | topic orders-2026  | topic orders-2026
             """)
-    void whatAConnectorWasConfiguredWithIsMaskedInAnyText(String key, String value, String text, String masked) {
+    void configuredSecretsAreMaskedInAnyText(String key, String value, String text, String masked) {
         variables.resolve(Map.of(key, value));
         assertThat(Secrets.mask(text)).isEqualTo(masked);
     }
@@ -49,7 +49,7 @@ class SecretsTest {
     }
 
     @Test
-    void aTasksSettingThatHasTwoSecretsShowsNeither() {
+    void aTaskSettingWithTwoSecretsShowsNeither() {
         Variables.Resolved config = variables.resolve(Map.of("a", "${env:FIRST}", "b", "${env:SECOND}"));
         assertThat(config.restored(List.of(Map.of("joined", "first-$1:second-\\2"))))
                 .containsExactly(Map.of("joined", "${env:FIRST}:${env:SECOND}"));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class JsonBytesTest {
 
     @Test
-    void realNumbersAreWrittenAsJavaWritesThem() {
+    void doublesAreWrittenLikeDoubleToString() {
         Random random = new Random(1);
         for (int i = 0; i < 40_000; i++) {
             double decimal = random.nextLong(-100_000_000_000L, 100_000_000_000L) / Math.pow(10, random.nextInt(12));
@@ -25,7 +25,7 @@ class JsonBytesTest {
     private static void assertWritten(double number) {
         if (Double.isFinite(number)) {
             JsonBytes json = new JsonBytes();
-            json.real(number);
+            json.writeDouble(number);
             assertThat(new String(json.toArray(), StandardCharsets.US_ASCII)).isEqualTo(Double.toString(number));
         }
     }

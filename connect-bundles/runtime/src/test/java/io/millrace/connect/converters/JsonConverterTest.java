@@ -33,14 +33,14 @@ class JsonConverterTest {
             SchemaBuilder.array(Schema.OPTIONAL_STRING_SCHEMA).build(), SchemaBuilder.map(Schema.INT32_SCHEMA, Schema.OPTIONAL_STRING_SCHEMA).build());
 
     @Test
-    void everyRecordHasTheBytesOfKafkasConverter() {
+    void serializesToTheSameBytesAsKafkasConverter() {
         for (long seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
             Map<String, ?> settings = Map.of("schemas.enable", Boolean.toString(random.nextInt(5) > 0), "decimal.format", random.nextBoolean() ? "NUMERIC" : "BASE64",
                     "replace.null.with.default", Boolean.toString(random.nextBoolean()));
-            try (JsonConverter own = new JsonConverter(); var kafkas = new org.apache.kafka.connect.json.JsonConverter()) {
-                own.configure(settings, false);
-                kafkas.configure(settings, false);
+            try (JsonConverter converter = new JsonConverter(); var reference = new org.apache.kafka.connect.json.JsonConverter()) {
+                converter.configure(settings, false);
+                reference.configure(settings, false);
                 List<Schema> schemas = new ArrayList<>();
                 for (int i = 0; i < 3; i++) {
                     schemas.add(schema(random, 2));
@@ -48,7 +48,7 @@ class JsonConverterTest {
                 for (int i = 0; i < 20; i++) {
                     Schema schema = random.nextInt(10) == 0 ? null : schemas.get(random.nextInt(schemas.size()));
                     Object value = schema == null ? random.nextBoolean() ? null : "text" : value(random, schema);
-                    assertThat(own.fromConnectData("t", schema, value)).as("seed %d, record %d", seed, i).isEqualTo(kafkas.fromConnectData("t", schema, value));
+                    assertThat(converter.fromConnectData("t", schema, value)).as("seed %d, record %d", seed, i).isEqualTo(reference.fromConnectData("t", schema, value));
                 }
             }
         }
@@ -108,15 +108,15 @@ class JsonConverterTest {
     }
 
     @Test
-    void jsonWithoutASchemaIsReadToTheValuesOfKafkasConverter() {
+    void parsesSchemalessJsonLikeKafkasConverter() {
         Map<String, ?> settings = Map.of("schemas.enable", "false");
-        try (JsonConverter own = new JsonConverter(); var kafkas = new org.apache.kafka.connect.json.JsonConverter()) {
-            own.configure(settings, false);
-            kafkas.configure(settings, false);
+        try (JsonConverter converter = new JsonConverter(); var reference = new org.apache.kafka.connect.json.JsonConverter()) {
+            converter.configure(settings, false);
+            reference.configure(settings, false);
             for (long seed = 0; seed < 20 * SEEDS; seed++) {
                 String json = json(new Random(seed), 3);
                 byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
-                assertThat(read(own, bytes)).as("seed %d: %s", seed, json).isEqualTo(read(kafkas, bytes));
+                assertThat(read(converter, bytes)).as("seed %d: %s", seed, json).isEqualTo(read(reference, bytes));
             }
         }
     }
@@ -146,18 +146,18 @@ class JsonConverterTest {
     }
 
     @Test
-    void whatKafkasConverterRefusesIsRefusedLikewise() {
+    void rejectsInvalidValuesLikeKafkasConverter() {
         Schema row = SchemaBuilder.struct().field("number", Schema.OPTIONAL_INT32_SCHEMA).build();
         Schema other = SchemaBuilder.struct().field("text", Schema.OPTIONAL_STRING_SCHEMA).build();
-        try (JsonConverter own = new JsonConverter(); var kafkas = new org.apache.kafka.connect.json.JsonConverter()) {
-            own.configure(Map.of("schemas.enable", "false"), false);
-            kafkas.configure(Map.of("schemas.enable", "false"), false);
+        try (JsonConverter converter = new JsonConverter(); var reference = new org.apache.kafka.connect.json.JsonConverter()) {
+            converter.configure(Map.of("schemas.enable", "false"), false);
+            reference.configure(Map.of("schemas.enable", "false"), false);
             for (int i = 0; i < 3; i++) {
-                own.fromConnectData("t", row, new Struct(row));
+                converter.fromConnectData("t", row, new Struct(row));
             }
             for (Object wrong : List.of(new Struct(other), "text", 5)) {
-                String message = catchThrowableOfType(DataException.class, () -> kafkas.fromConnectData("t", row, wrong)).getMessage();
-                assertThatThrownBy(() -> own.fromConnectData("t", row, wrong)).isInstanceOf(DataException.class).hasMessage(message);
+                String message = catchThrowableOfType(DataException.class, () -> reference.fromConnectData("t", row, wrong)).getMessage();
+                assertThatThrownBy(() -> converter.fromConnectData("t", row, wrong)).isInstanceOf(DataException.class).hasMessage(message);
             }
         }
     }

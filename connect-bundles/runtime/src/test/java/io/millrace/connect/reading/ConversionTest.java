@@ -26,7 +26,7 @@ class ConversionTest {
     private static final Schema ITEM = SchemaBuilder.struct().field("name", Schema.STRING_SCHEMA).field("pieces", Schema.INT32_SCHEMA).build();
     private static final Schema ORDER = SchemaBuilder.struct().field("id", Schema.INT64_SCHEMA).field("price", Decimal.schema(2)).field("weight", Schema.FLOAT32_SCHEMA)
             .field("note", Schema.OPTIONAL_STRING_SCHEMA).field("items", SchemaBuilder.array(ITEM)).build();
-    private static final String SHOWN = "{\"id\":9007199254740993,\"price\":9.50,\"weight\":0.1,\"note\":null,\"items\":[{\"name\":\"Äpfel\",\"pieces\":3}]}";
+    private static final String ORDER_JSON = "{\"id\":9007199254740993,\"price\":9.50,\"weight\":0.1,\"note\":null,\"items\":[{\"name\":\"Äpfel\",\"pieces\":3}]}";
 
     private final Conversion conversion = Conversion.open(new Provided(null, JsonConverter.class.getName()), Map.of("schemas.enable", "true"), false);
 
@@ -45,12 +45,12 @@ class ConversionTest {
     }
 
     @Test
-    void whatIsShownMakesTheSameBytesWhenItIsWrittenBack() {
+    void aRoundTripThroughJsonYieldsTheSameBytes() {
         Content order = order();
-        byte[] shown = conversion.read("orders", List.of(order)).getFirst().json();
-        assertThat(shown).asString(StandardCharsets.UTF_8).isEqualTo(SHOWN);
-        assertThat(conversion.write("orders", shown, order).bytes()).isEqualTo(order.bytes());
-        assertThat(conversion.write("orders", SHOWN.replace("9.50", "9.5").getBytes(StandardCharsets.UTF_8), order).bytes()).isEqualTo(order.bytes());
+        byte[] json = conversion.read("orders", List.of(order)).getFirst().json();
+        assertThat(json).asString(StandardCharsets.UTF_8).isEqualTo(ORDER_JSON);
+        assertThat(conversion.write("orders", json, order).bytes()).isEqualTo(order.bytes());
+        assertThat(conversion.write("orders", ORDER_JSON.replace("9.50", "9.5").getBytes(StandardCharsets.UTF_8), order).bytes()).isEqualTo(order.bytes());
     }
 
     private static byte[] utf8(String text) {
@@ -59,9 +59,9 @@ class ConversionTest {
 
     /** A record may also include a new schema, which the following records then use. */
     @Test
-    void recordsHaveTheSchemaOfTheOneBeforeUpToTheFirstThatDoesNotFit() {
+    void recordsInheritThePreviousSchemaUntilOneDoesNotFit() {
         String word = "{\"schema\":{\"type\":\"string\"},\"payload\":\"pear\"}";
-        List<Writing> written = conversion.write("orders", List.of(utf8(SHOWN), utf8(word), utf8("\"plum\""), utf8("{\"id\":1}"), utf8("\"fig\"")), order());
+        List<Writing> written = conversion.write("orders", List.of(utf8(ORDER_JSON), utf8(word), utf8("\"plum\""), utf8("{\"id\":1}"), utf8("\"fig\"")), order());
         assertThat(written).extracting(Writing::problem).hasSize(4).startsWith("", "", "").last().asString().isNotBlank();
         assertThat(written.getFirst().content().bytes()).isEqualTo(order().bytes());
         assertThat(conversion.read("orders", List.of(written.get(2).content())).getFirst().json()).asString(StandardCharsets.UTF_8).isEqualTo("\"plum\"");
@@ -76,13 +76,13 @@ class ConversionTest {
         "\"price\":9.50 | \"price\":9.505         | price allows at most 2 decimal places",
         "\"note\":null  | \"note\":null,          | invalid JSON",
     })
-    void whatTheSchemaDoesNotAllowIsRefusedByName(String right, String wrong, String told) {
-        assertThatThrownBy(() -> conversion.write("orders", SHOWN.replace(right, wrong).getBytes(StandardCharsets.UTF_8), order()))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(told);
+    void aSchemaViolationIsRejectedWithTheFieldName(String valid, String invalid, String expectedMessage) {
+        assertThatThrownBy(() -> conversion.write("orders", ORDER_JSON.replace(valid, invalid).getBytes(StandardCharsets.UTF_8), order()))
+                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(expectedMessage);
     }
 
     @Test
-    void bytesThatTheConverterDoesNotReadAreToldAndLeaveTheOthersAlone() {
+    void anUnreadableRecordIsReportedWithoutAffectingOthers() {
         var readings = conversion.read("orders", List.of(new Content("{".getBytes(StandardCharsets.UTF_8), Map.of()), order()));
         assertThat(readings.getFirst().json()).isNull();
         assertThat(readings.getFirst().problem()).isNotBlank();

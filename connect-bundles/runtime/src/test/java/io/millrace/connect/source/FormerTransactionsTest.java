@@ -10,7 +10,7 @@ class FormerTransactionsTest {
 
     @Test
     void aTransactionsConnectorIsToldByItsName() {
-        assertThat(FormerTransactions.connector(FormerTransactions.id(InternalTopics.OWN, new TaskId("orders-2", 11)))).contains("orders-2");
+        assertThat(FormerTransactions.connector(FormerTransactions.id(InternalTopics.BUILT_IN, new TaskId("orders-2", 11)))).contains("orders-2");
         assertThat(FormerTransactions.connector("connect-orders")).isEmpty();
         assertThat(FormerTransactions.connector("orders-2-0")).isEmpty();
     }

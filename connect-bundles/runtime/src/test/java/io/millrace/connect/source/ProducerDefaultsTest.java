@@ -8,30 +8,30 @@ import org.junit.jupiter.api.Test;
 
 class ProducerDefaultsTest {
 
-    public static final class Busy {
+    public static final class LargeBatchTask {
         public static int producerBatchSize() {
             return 100_000;
         }
     }
 
-    public static final class Mistaken {
+    public static final class MistakenTask {
         public static String producerBatchSize() {
             return "large";
         }
     }
 
     @Test
-    void onlyATaskThatAsksForThemGetsOtherBatches() {
-        assertThat(ProducerDefaults.of(Busy.class)).containsEntry("batch.size", 100_000);
+    void onlyATaskThatDeclaresABatchSizeGetsIt() {
+        assertThat(ProducerDefaults.of(LargeBatchTask.class)).containsEntry("batch.size", 100_000);
         assertThat(ProducerDefaults.of(SourceTask.class)).doesNotContainKey("batch.size");
     }
 
     @Test
-    void aMethodOfAnotherFormIsNamedWithTheRightOne() {
-        assertThatThrownBy(() -> ProducerDefaults.of(Mistaken.class)).hasMessageContainingAll("Mistaken", "public static int producerBatchSize()");
+    void aWrongSignatureIsReportedWithTheCorrectOne() {
+        assertThatThrownBy(() -> ProducerDefaults.of(MistakenTask.class)).hasMessageContainingAll("Mistaken", "public static int producerBatchSize()");
     }
 
-    public static final class Rows {
+    public static final class LargeRecordTask {
         public static int largestRecordBytes() {
             return 5_000_000;
         }
@@ -39,7 +39,7 @@ class ProducerDefaultsTest {
 
     @Test
     void onlyATaskThatDeclaresLargeRecordsMaySendThem() {
-        assertThat(ProducerDefaults.of(Rows.class)).containsEntry("max.request.size", 5_000_000);
-        assertThat(ProducerDefaults.of(Busy.class)).doesNotContainKey("max.request.size");
+        assertThat(ProducerDefaults.of(LargeRecordTask.class)).containsEntry("max.request.size", 5_000_000);
+        assertThat(ProducerDefaults.of(LargeBatchTask.class)).doesNotContainKey("max.request.size");
     }
 }

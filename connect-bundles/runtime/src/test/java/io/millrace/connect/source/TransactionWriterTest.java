@@ -76,7 +76,7 @@ class TransactionWriterTest {
     }
 
     private List<String> committed() {
-        return producer.history().stream().map(record -> record.topic().equals(InternalTopics.OWN.offsets().name())
+        return producer.history().stream().map(record -> record.topic().equals(InternalTopics.BUILT_IN.offsets().name())
                 ? "offset " + new String(record.value(), StandardCharsets.UTF_8) : new String(record.value(), StandardCharsets.UTF_8)).toList();
     }
 

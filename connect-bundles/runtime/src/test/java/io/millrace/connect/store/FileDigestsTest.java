@@ -8,25 +8,25 @@ import org.junit.jupiter.api.Test;
 class FileDigestsTest {
 
     @Test
-    void aNodesFileCountsWheneverItIsAnotherThanItWas() {
+    void aNodesFileIsAppliedWheneverItChanges() {
         FileDigests digests = FileDigests.NONE;
         for (String file : new String[] {"a", "b", "a"}) {
-            assertThat(digests.knows(1, file)).isFalse();
+            assertThat(digests.isApplied(1, file)).isFalse();
             digests = FileDigests.of(digests.with(1, file).toMap());
-            assertThat(digests.knows(1, file)).isTrue();
+            assertThat(digests.isApplied(1, file)).isTrue();
         }
     }
 
     @Test
-    void aCopyAtAnotherNodeIsKnownAndDifferentFilesDoNotUndoEachOther() {
+    void aCopyOnAnotherNodeIsSkippedAndDifferentFilesDoNotUndoEachOther() {
         FileDigests digests = FileDigests.of(Map.of("digest", "a"));
-        assertThat(digests.knows(1, "a")).as("stored by a single node").isTrue();
+        assertThat(digests.isApplied(1, "a")).as("stored by a single node").isTrue();
         digests = digests.with(1, "a");
-        assertThat(digests.knows(2, "a")).as("a copy").isTrue();
-        assertThat(digests.knows(3, "c")).isFalse();
+        assertThat(digests.isApplied(2, "a")).as("a copy").isTrue();
+        assertThat(digests.isApplied(3, "c")).isFalse();
         digests = digests.with(2, "a").with(3, "c");
-        assertThat(digests.knows(1, "a")).isTrue();
-        assertThat(digests.knows(2, "a")).isTrue();
-        assertThat(digests.knows(2, "c")).as("changed").isFalse();
+        assertThat(digests.isApplied(1, "a")).isTrue();
+        assertThat(digests.isApplied(2, "a")).isTrue();
+        assertThat(digests.isApplied(2, "c")).as("changed").isFalse();
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.connect.store;
 
-import static io.millrace.connect.store.InternalTopics.OWN;
+import static io.millrace.connect.store.InternalTopics.BUILT_IN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.broker.PlatformTopics;
@@ -12,20 +12,20 @@ class InternalTopicsTest {
     @Test
     void theBrokerProtectsExactlyTheTopicsThatTheRuntimeUses() {
         assertThat(PlatformTopics.BUILT_IN)
-                .containsExactlyInAnyOrder(OWN.configs().name(), OWN.offsets().name(), OWN.statuses().name());
+                .containsExactlyInAnyOrder(BUILT_IN.configs().name(), BUILT_IN.offsets().name(), BUILT_IN.statuses().name());
     }
 
     @Test
     void aMissingTopicIsLostIfALaterOneExists() {
-        assertThat(OWN.isLost(OWN.configs(), Set.of("connect-offsets", "connect-status"))).isTrue();
-        assertThat(OWN.isLost(OWN.offsets(), Set.of("connect-configs", "connect-status"))).isTrue();
-        assertThat(OWN.isLost(OWN.configs(), PlatformTopics.BUILT_IN)).isFalse();
+        assertThat(BUILT_IN.isLost(BUILT_IN.configs(), Set.of("connect-offsets", "connect-status"))).isTrue();
+        assertThat(BUILT_IN.isLost(BUILT_IN.offsets(), Set.of("connect-configs", "connect-status"))).isTrue();
+        assertThat(BUILT_IN.isLost(BUILT_IN.configs(), PlatformTopics.BUILT_IN)).isFalse();
     }
 
     @Test
     void aFirstStartThatWasInterruptedHasLostNothing() {
-        assertThat(OWN.isLost(OWN.configs(), Set.of("orders"))).isFalse();
-        assertThat(OWN.isLost(OWN.offsets(), Set.of("connect-configs"))).isFalse();
-        assertThat(OWN.isLost(OWN.statuses(), Set.of("connect-configs", "connect-offsets"))).isFalse();
+        assertThat(BUILT_IN.isLost(BUILT_IN.configs(), Set.of("orders"))).isFalse();
+        assertThat(BUILT_IN.isLost(BUILT_IN.offsets(), Set.of("connect-configs"))).isFalse();
+        assertThat(BUILT_IN.isLost(BUILT_IN.statuses(), Set.of("connect-configs", "connect-offsets"))).isFalse();
     }
 }

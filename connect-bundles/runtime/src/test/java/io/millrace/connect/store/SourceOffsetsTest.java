@@ -13,10 +13,10 @@ class SourceOffsetsTest {
 
     @Test
     void aStoredOffsetHasKafkaConnectsForm() {
-        ProducerRecord<byte[], byte[]> record = InternalTopics.OWN.offset("files", new TreeMap<>(Map.of("b", 1, "a", "x")), Map.of("position", 8L));
+        ProducerRecord<byte[], byte[]> record = InternalTopics.BUILT_IN.offset("files", new TreeMap<>(Map.of("b", 1, "a", "x")), Map.of("position", 8L));
         assertThat(new String(record.key(), StandardCharsets.UTF_8)).isEqualTo("[\"files\",{\"a\":\"x\",\"b\":1}]");
         assertThat(new String(record.value(), StandardCharsets.UTF_8)).isEqualTo("{\"position\":8}");
-        assertThat(InternalTopics.OWN.offset("files", Map.of("a", 1), null).value()).isNull();
+        assertThat(InternalTopics.BUILT_IN.offset("files", Map.of("a", 1), null).value()).isNull();
     }
 
     @Test
@@ -27,13 +27,13 @@ class SourceOffsetsTest {
         Map<String, Object> other = new java.util.LinkedHashMap<>();
         other.put("b", 2);
         other.put("a", 1);
-        assertThat(InternalTopics.OWN.offset("c", one, Map.of()).key()).isEqualTo(InternalTopics.OWN.offset("c", other, Map.of()).key());
+        assertThat(InternalTopics.BUILT_IN.offset("c", one, Map.of()).key()).isEqualTo(InternalTopics.BUILT_IN.offset("c", other, Map.of()).key());
     }
 
     @Test
     void onAClusterOfOthersTheKeyHasTheBytesThatAKafkaConnectWorkerLooksFor() {
-        InternalTopics theirs = new InternalTopics(InternalTopics.OWN.configs(), new InternalTopic("offsets", 25, (short) 3, "offset.storage.topic"),
-                InternalTopics.OWN.statuses(), "workers");
+        InternalTopics theirs = new InternalTopics(InternalTopics.BUILT_IN.configs(), new InternalTopic("offsets", 25, (short) 3, "offset.storage.topic"),
+                InternalTopics.BUILT_IN.statuses(), "workers");
         Map<String, Object> given = new java.util.LinkedHashMap<>();
         given.put("topic", "t");
         given.put("cluster", "b");

@@ -39,50 +39,50 @@ final class Coordinator extends AbstractCoordinator {
 
     static final String TYPE = "connect";
     private static final String PROTOCOL = "millrace-1";
-    private static final int REQUEST_MILLIS = 40_000;
-    private static final long LEAVE_MILLIS = 1_000;
-    private static final long PAUSE_MILLIS = 100;
-    private static final long MOST_PAUSE_MILLIS = 1_000;
+    private static final int REQUEST_TIMEOUT_MS = 40_000;
+    private static final long LEAVE_TIMEOUT_MS = 1_000;
+    private static final long RETRY_BACKOFF_MS = 100;
+    private static final long MAX_RETRY_BACKOFF_MS = 1_000;
 
     /** The member's rebalance callbacks. They run on the polling thread. */
-    interface Owner {
+    interface RebalanceListener {
 
-        Member member();
+        Member metadata();
 
-        Round.Shared lead(String self, Map<String, Member> members);
+        Assignment.Result assign(String self, Map<String, Member> members);
 
-        void joined(int generation, Round round);
+        void onJoined(int generation, Assignment assignment);
 
         /** The member may have been removed from the group, and its parts may have been reassigned. */
-        void lost();
+        void onLost();
     }
 
     private final ConsumerNetworkClient network;
     private final Metrics metrics;
-    private final Owner owner;
+    private final RebalanceListener listener;
     private final String group;
     private final int sessionMs;
-    private long reachedAt;
+    private long lastContactMs;
 
-    private Coordinator(ClusterSettings cluster, ConsumerNetworkClient network, Metrics metrics, Owner owner) {
+    private Coordinator(ClusterSettings cluster, ConsumerNetworkClient network, Metrics metrics, RebalanceListener listener) {
         super(new GroupRebalanceConfig(cluster.sessionMs(), cluster.rebalanceMs(), cluster.heartbeatMs(), cluster.group(), Optional.empty(), null,
-                PAUSE_MILLIS, MOST_PAUSE_MILLIS), new LogContext("[group " + cluster.group() + "] "), network, metrics, "millrace", Time.SYSTEM);
+                RETRY_BACKOFF_MS, MAX_RETRY_BACKOFF_MS), new LogContext("[group " + cluster.group() + "] "), network, metrics, "millrace", Time.SYSTEM);
         this.network = network;
         this.metrics = metrics;
-        this.owner = owner;
+        this.listener = listener;
         this.group = cluster.group();
         this.sessionMs = cluster.sessionMs();
     }
 
     /** @param clientId distinguishes this node's members from those of other nodes */
-    static Coordinator open(ClusterSettings cluster, String clientId, Owner owner) {
+    static Coordinator open(ClusterSettings cluster, String clientId, RebalanceListener listener) {
         AdminClientConfig config = new AdminClientConfig(cluster.client(clientId));
         LogContext log = new LogContext("[group " + cluster.group() + "] ");
-        Metadata metadata = new Metadata(PAUSE_MILLIS, MOST_PAUSE_MILLIS, config.getLong("metadata.max.age.ms"), log, new ClusterResourceListeners());
+        Metadata metadata = new Metadata(RETRY_BACKOFF_MS, MAX_RETRY_BACKOFF_MS, config.getLong("metadata.max.age.ms"), log, new ClusterResourceListeners());
         metadata.bootstrap(ClientUtils.parseAndValidateAddresses(config));
         Metrics metrics = new Metrics();
         NetworkClient client = ClientUtils.createNetworkClient(config, metrics, "millrace", log, new ApiVersions(), Time.SYSTEM, 100, metadata, null, null);
-        return new Coordinator(cluster, new ConsumerNetworkClient(log, client, metadata, Time.SYSTEM, PAUSE_MILLIS, REQUEST_MILLIS, Integer.MAX_VALUE), metrics, owner);
+        return new Coordinator(cluster, new ConsumerNetworkClient(log, client, metadata, Time.SYSTEM, RETRY_BACKOFF_MS, REQUEST_TIMEOUT_MS, Integer.MAX_VALUE), metrics, listener);
     }
 
     /**
@@ -90,16 +90,16 @@ final class Coordinator extends AbstractCoordinator {
      *
      * @return whether the group coordinator was reachable
      */
-    boolean poll(long millis) {
-        long end = Time.SYSTEM.milliseconds() + millis;
+    boolean poll(long timeoutMs) {
+        long end = Time.SYSTEM.milliseconds() + timeoutMs;
         do {
             if (coordinatorUnknown()) {
-                ensureCoordinatorReady(Time.SYSTEM.timer(millis));
+                ensureCoordinatorReady(Time.SYSTEM.timer(timeoutMs));
                 if (coordinatorUnknown()) {
                     return false;
                 }
             }
-            reachedAt = Time.SYSTEM.milliseconds();
+            lastContactMs = Time.SYSTEM.milliseconds();
             if (rejoinNeededOrPending()) {
                 ensureActiveGroup();
             }
@@ -111,8 +111,8 @@ final class Coordinator extends AbstractCoordinator {
     }
 
     /** Whether the coordinator has been unreachable for so long that this member's parts may have been reassigned. */
-    boolean isSessionOver() {
-        return Time.SYSTEM.milliseconds() - reachedAt > sessionMs;
+    boolean isSessionExpired() {
+        return Time.SYSTEM.milliseconds() - lastContactMs > sessionMs;
     }
 
     void wakeup() {
@@ -135,35 +135,35 @@ final class Coordinator extends AbstractCoordinator {
     @Override
     protected JoinGroupRequestProtocolCollection metadata() {
         return new JoinGroupRequestProtocolCollection(List.of(new JoinGroupRequestProtocol().setName(PROTOCOL)
-                .setMetadata(Wire.pack(owner.member()).array())).iterator());
+                .setMetadata(GroupCodec.encode(listener.metadata()).array())).iterator());
     }
 
     @Override
     protected boolean onJoinPrepare(Timer timer, int generation, String memberId) {
         if (generation == Generation.NO_GENERATION.generationId) {
-            owner.lost();
+            listener.onLost();
         }
         return true;
     }
 
     @Override
     protected Map<String, ByteBuffer> onLeaderElected(String leaderId, String protocol, List<JoinGroupResponseMember> members, boolean skipAssignment) {
-        Map<String, Member> told = new HashMap<>();
-        members.forEach(member -> told.put(member.memberId(), Wire.unpack(member.metadata(), new TypeReference<Member>() { })));
-        Map<String, ByteBuffer> answers = new HashMap<>();
-        owner.lead(leaderId, told).rounds().forEach((member, round) -> answers.put(member, Wire.pack(round)));
-        return answers;
+        Map<String, Member> metadataByMember = new HashMap<>();
+        members.forEach(member -> metadataByMember.put(member.memberId(), GroupCodec.decode(member.metadata(), new TypeReference<Member>() { })));
+        Map<String, ByteBuffer> assignments = new HashMap<>();
+        listener.assign(leaderId, metadataByMember).assignments().forEach((member, assignment) -> assignments.put(member, GroupCodec.encode(assignment)));
+        return assignments;
     }
 
     @Override
     protected void onJoinComplete(int generation, String memberId, String protocol, ByteBuffer assignment) {
-        owner.joined(generation, Wire.unpack(assignment, new TypeReference<Round>() { }));
+        listener.onJoined(generation, GroupCodec.decode(assignment, new TypeReference<Assignment>() { }));
     }
 
     /** Leaves the group, so that the other members rebalance immediately. */
     void leave() {
         try {
-            close(Time.SYSTEM.timer(LEAVE_MILLIS), GroupMembershipOperation.LEAVE_GROUP);
+            close(Time.SYSTEM.timer(LEAVE_TIMEOUT_MS), GroupMembershipOperation.LEAVE_GROUP);
             network.close();
         } catch (IOException | KafkaException e) {
             // The session expires anyway.

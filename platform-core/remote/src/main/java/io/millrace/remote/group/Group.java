@@ -27,38 +27,38 @@ import org.slf4j.LoggerFactory;
 public final class Group implements Cluster, SharedWork, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Group.class);
-    private static final long TURN_MILLIS = 1_000;
-    private static final long LOOK_MILLIS = 250;
-    private static final String LEADERS = "connect";
+    private static final long POLL_TIMEOUT_MS = 1_000;
+    private static final long PROBE_INTERVAL_MS = 250;
+    private static final String CONNECT_ROLE = "connect";
 
     private final ClusterSettings cluster;
     private final Admin admin;
     private final Identity identity;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Set<String> duties = new TreeSet<>(Set.of(LEADERS));
-    private final ConcurrentLinkedQueue<String> gone = new ConcurrentLinkedQueue<>();
-    private final CountDownLatch first = new CountDownLatch(1);
-    private final Thread member = Thread.ofPlatform().daemon().name("millrace-group").unstarted(this::run);
-    private final Thread watch = Thread.ofPlatform().daemon().name("millrace-group-watch").unstarted(this::watch);
+    private final Set<String> roles = new TreeSet<>(Set.of(CONNECT_ROLE));
+    private final ConcurrentLinkedQueue<String> deadMembers = new ConcurrentLinkedQueue<>();
+    private final CountDownLatch firstJoin = new CountDownLatch(1);
+    private final Thread memberThread = Thread.ofPlatform().daemon().name("millrace-group").unstarted(this::run);
+    private final Thread watchThread = Thread.ofPlatform().daemon().name("millrace-group-watch").unstarted(this::watch);
     private volatile boolean closing;
-    private volatile Round round = Round.NONE;
+    private volatile Assignment assignment = Assignment.NONE;
     private volatile SharedValues values;
     /** Why this node is not a member. */
-    private final Trouble trouble = new Trouble("waiting to join the group before running connectors");
+    private final WaitReporter joinWait = new WaitReporter("waiting to join the group before running connectors");
     private volatile Coordinator coordinator;
 
     // Guarded by this object's lock.
     private int id = -1;
-    private boolean works;
-    private Set<Part> own = Set.of();
-    private Set<Part> does = Set.of();
+    private boolean ready;
+    private Set<Part> assigned = Set.of();
+    private Set<Part> running = Set.of();
     private Set<Part> plan;
-    private Map<Part, Integer> places = Map.of();
+    private Map<Part, Integer> nodeByPart = Map.of();
     /** The parts reported in the last rebalance: assigned to this node, or revoked and still stopping. */
-    private Set<Part> told = Set.of();
-    private boolean toldThatItWorks;
+    private Set<Part> reported = Set.of();
+    private boolean reportedReady;
     /** The plan that this node last assigned as leader. */
-    private Set<Part> shared;
+    private Set<Part> assignedPlan;
 
     public Group(ClusterSettings cluster, Admin admin, Identity identity) {
         this.cluster = cluster;
@@ -68,22 +68,22 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
 
     /** Starts joining the group in the background. */
     public void start() {
-        member.start();
-        watch.start();
+        memberThread.start();
+        watchThread.start();
     }
 
     /** Blocks until this node has joined for the first time. */
     public void awaitJoined() throws InterruptedException {
-        first.await();
+        firstJoin.await();
     }
 
     /** Returns in one line why this node is currently not a member, or an empty string if it is one. */
     public String problem() {
-        return trouble.reason();
+        return joinWait.reason();
     }
 
     public int self() {
-        return round.self();
+        return assignment.self();
     }
 
     // --- the member thread
@@ -92,15 +92,15 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         while (!closing) {
             try {
                 if (coordinator == null) {
-                    gone.addAll(FormerMember.of(admin, cluster.group(), identity.clientId()));
-                    coordinator = Coordinator.open(cluster, identity.clientId(), new Owner());
+                    deadMembers.addAll(GroupInspector.staleMemberIds(admin, cluster.group(), identity.clientId()));
+                    coordinator = Coordinator.open(cluster, identity.clientId(), new Listener());
                 }
-                turn();
+                pollOnce();
             } catch (WakeupException e) {
                 LOG.trace("woken up");
             } catch (RuntimeException e) {
                 Thread.interrupted();
-                failed(e);
+                onFailure(e);
             }
         }
         if (coordinator != null) {
@@ -108,73 +108,73 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         }
     }
 
-    private void turn() {
-        for (String one = gone.poll(); one != null; one = gone.poll()) {
-            coordinator.remove(one);
+    private void pollOnce() {
+        for (String memberId = deadMembers.poll(); memberId != null; memberId = deadMembers.poll()) {
+            coordinator.remove(memberId);
         }
         // Check on every iteration: a rejoin request made during a rebalance is dropped when the rebalance completes.
-        String reason = news();
+        String reason = rejoinReason();
         if (!reason.isEmpty()) {
             coordinator.requestRejoin(reason);
         }
-        if (!coordinator.poll(TURN_MILLIS) && coordinator.isSessionOver()) {
-            lost();
-            say("group " + cluster.group() + ": the Kafka cluster does not respond");
+        if (!coordinator.poll(POLL_TIMEOUT_MS) && coordinator.isSessionExpired()) {
+            clearAssignment();
+            reportWaiting("group " + cluster.group() + ": the Kafka cluster does not respond");
         }
     }
 
-    private void failed(RuntimeException failure) {
-        lost();
-        if (failure instanceof Refusal && coordinator != null) {
+    private void onFailure(RuntimeException failure) {
+        clearAssignment();
+        if (failure instanceof RejectedException && coordinator != null) {
             // Leave, or this node could become the group leader.
             coordinator.leave();
             coordinator = null;
         }
-        say(failure instanceof InconsistentGroupProtocolException ? FormerMember.strangers(admin, cluster.group())
-                : "cannot join group " + cluster.group() + ": " + Rights.told(failure, "READ on group " + cluster.group()));
+        reportWaiting(failure instanceof InconsistentGroupProtocolException ? GroupInspector.describeConflict(admin, cluster.group())
+                : "cannot join group " + cluster.group() + ": " + AccessErrors.describe(failure, "READ on group " + cluster.group()));
         try {
-            Thread.sleep(TURN_MILLIS);
+            Thread.sleep(POLL_TIMEOUT_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void say(String why) {
-        String line = trouble.lasts(why, System.currentTimeMillis());
+    private void reportWaiting(String reason) {
+        String line = joinWait.onWaiting(reason, System.currentTimeMillis());
         if (!line.isEmpty()) {
             LOG.warn(line);
         }
     }
 
-    private void lost() {
+    private void clearAssignment() {
         synchronized (this) {
-            own = Set.of();
+            assigned = Set.of();
         }
-        if (round != Round.NONE) {
-            round = Round.NONE;
-            tell();
+        if (assignment != Assignment.NONE) {
+            assignment = Assignment.NONE;
+            notifyListeners();
         }
     }
 
-    private void tell() {
+    private void notifyListeners() {
         listeners.forEach(Runnable::run);
     }
 
     /** Returns why the group must rebalance, or an empty string if it need not. */
-    private synchronized String news() {
-        if (works && !toldThatItWorks) {
+    private synchronized String rejoinReason() {
+        if (ready && !reportedReady) {
             return "this node is ready to run tasks";
         }
-        Set<Part> free = new HashSet<>(told);
-        free.removeAll(own);
-        free.removeAll(does);
-        Round now = round;
-        boolean leads = now.self() >= 0 && now.leader() == now.self();
-        return !free.isEmpty() ? "revoked tasks have stopped" : leads && !Objects.equals(plan, shared) ? "the set of tasks has changed" : "";
+        Set<Part> released = new HashSet<>(reported);
+        released.removeAll(assigned);
+        released.removeAll(running);
+        Assignment current = assignment;
+        boolean isLeader = current.self() >= 0 && current.leader() == current.self();
+        return !released.isEmpty() ? "revoked tasks have stopped" : isLeader && !Objects.equals(plan, assignedPlan) ? "the set of tasks has changed" : "";
     }
 
-    private void wakeIfNews() {
-        if (!news().isEmpty()) {
+    private void wakeIfRejoinNeeded() {
+        if (!rejoinReason().isEmpty()) {
             wake();
         }
     }
@@ -187,98 +187,98 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
     }
 
     /** The group leader rejected this node. */
-    private static final class Refusal extends RuntimeException {
+    private static final class RejectedException extends RuntimeException {
 
         private static final long serialVersionUID = 1;
 
-        Refusal(String reason) {
+        RejectedException(String reason) {
             super(reason);
         }
     }
 
-    private final class Owner implements Coordinator.Owner {
+    private final class Listener implements Coordinator.RebalanceListener {
 
         @Override
-        public Member member() {
+        public Member metadata() {
             synchronized (Group.this) {
-                Set<Part> ending = new HashSet<>(does);
-                ending.removeAll(own);
-                told = new HashSet<>(own);
-                told.addAll(ending);
-                toldThatItWorks = works;
-                return new Member(id, identity.http(), identity.machine(), cluster.configs(), works, Sharing.ordered(own), Sharing.ordered(ending));
+                Set<Part> revoking = new HashSet<>(running);
+                revoking.removeAll(assigned);
+                reported = new HashSet<>(assigned);
+                reported.addAll(revoking);
+                reportedReady = ready;
+                return new Member(id, identity.http(), identity.hostName(), cluster.configs(), ready, StickyAssignor.ordered(assigned), StickyAssignor.ordered(revoking));
             }
         }
 
         @Override
-        public Round.Shared lead(String self, Map<String, Member> members) {
+        public Assignment.Result assign(String self, Map<String, Member> members) {
             synchronized (Group.this) {
-                Round.Shared decided = Leader.decide(self, plan, members);
-                places = decided.places();
-                shared = plan;
-                return decided;
+                Assignment.Result result = GroupLeader.assign(self, plan, members);
+                nodeByPart = result.nodeByPart();
+                assignedPlan = plan;
+                return result;
             }
         }
 
         @Override
-        public void joined(int generation, Round next) {
+        public void onJoined(int generation, Assignment next) {
             if (!next.refusal().isEmpty()) {
-                throw new Refusal(next.refusal());
+                throw new RejectedException(next.refusal());
             }
             synchronized (Group.this) {
                 id = next.self();
-                own = Set.copyOf(next.own());
+                assigned = Set.copyOf(next.own());
             }
-            if (!next.nodes().equals(round.nodes()) || next.leader() != round.leader()) {
+            if (!next.nodes().equals(assignment.nodes()) || next.leader() != assignment.leader()) {
                 LOG.info("group {}: {} node(s), this is node {}{}", cluster.group(), next.nodes().size(), next.self(),
                         next.leader() == next.self() ? ", the leader" : ", the leader is node " + next.leader());
             }
-            round = next;
-            String over = trouble.ends(System.currentTimeMillis());
-            if (!over.isEmpty()) {
-                LOG.info(over);
+            assignment = next;
+            String line = joinWait.onFinished(System.currentTimeMillis());
+            if (!line.isEmpty()) {
+                LOG.info(line);
             }
-            first.countDown();
-            wakeIfNews();
-            tell();
+            firstJoin.countDown();
+            wakeIfRejoinNeeded();
+            notifyListeners();
         }
 
         @Override
-        public void lost() {
-            Group.this.lost();
+        public void onLost() {
+            Group.this.clearAssignment();
         }
     }
 
     // --- the watch thread
 
     private void watch() {
-        Neighbourhood neighbours = new Neighbourhood(identity.machine(), name -> {
+        FailureDetector detector = new FailureDetector(identity.hostName(), name -> {
             LOG.info("group {}: a node's process has exited; reassigning its tasks", cluster.group());
-            gone.add(name);
+            deadMembers.add(name);
             wake();
         });
         try {
             while (!closing) {
-                Round now = round;
-                neighbours.look(now.nodes().stream().filter(peer -> peer.id() != now.self()).toList());
-                if (values == null && now.nodes().size() > 1) {
-                    share();
+                Assignment current = assignment;
+                detector.probe(current.nodes().stream().filter(peer -> peer.id() != current.self()).toList());
+                if (values == null && current.nodes().size() > 1) {
+                    openSharedValues();
                 }
-                Thread.sleep(LOOK_MILLIS);
+                Thread.sleep(PROBE_INTERVAL_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void share() throws InterruptedException {
+    private void openSharedValues() throws InterruptedException {
         try {
-            values = SharedValues.open(cluster, admin, this::tell);
-            tell();
+            values = SharedValues.open(cluster, admin, this::notifyListeners);
+            notifyListeners();
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
             LOG.warn("group {}: cannot share plugins and jobs with the other nodes, will retry: {}", cluster.group(),
-                    Rights.told(cause, "CREATE, READ and WRITE on topic " + SharedValues.topic(cluster.group())));
+                    AccessErrors.describe(cause, "CREATE, READ and WRITE on topic " + SharedValues.topic(cluster.group())));
             TimeUnit.SECONDS.sleep(5);
         }
     }
@@ -292,43 +292,43 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
 
     @Override
     public List<ClusterNode> nodes() {
-        return round.nodes().stream().map(peer -> new ClusterNode(peer.id(), peer.http(), true)).toList();
+        return assignment.nodes().stream().map(peer -> new ClusterNode(peer.id(), peer.http(), true)).toList();
     }
 
     @Override
     public Map<String, byte[]> values(String kind) {
-        SharedValues known = values;
-        return known == null ? Map.of() : known.of(kind);
+        SharedValues store = values;
+        return store == null ? Map.of() : store.of(kind);
     }
 
     @Override
     public void put(String kind, String name, byte[] value) {
-        SharedValues known = values;
-        if (known == null) {
+        SharedValues store = values;
+        if (store == null) {
             throw new IllegalStateException("this node is the only member of its group");
         }
-        known.put(kind, name, value);
+        store.put(kind, name, value);
     }
 
     @Override
     public boolean has(String duty) {
-        synchronized (duties) {
-            duties.add(duty);
+        synchronized (roles) {
+            roles.add(duty);
         }
-        Round now = round;
-        return now.self() >= 0 && now.self() == now.leader();
+        Assignment current = assignment;
+        return current.self() >= 0 && current.self() == current.leader();
     }
 
     @Override
     public ClusterNode holder(String duty) {
-        Round now = round;
-        return nodes().stream().filter(node -> node.id() == now.leader()).findFirst().orElse(null);
+        Assignment current = assignment;
+        return nodes().stream().filter(node -> node.id() == current.leader()).findFirst().orElse(null);
     }
 
     @Override
     public Set<String> duties() {
-        synchronized (duties) {
-            return Set.copyOf(duties);
+        synchronized (roles) {
+            return Set.copyOf(roles);
         }
     }
 
@@ -350,34 +350,34 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
         synchronized (this) {
             plan = Set.copyOf(parts);
         }
-        wakeIfNews();
+        wakeIfRejoinNeeded();
     }
 
     @Override
     public synchronized Set<Part> own() {
-        return own;
+        return assigned;
     }
 
     @Override
     public void does(Set<Part> parts) {
         synchronized (this) {
-            works = true;
-            does = Set.copyOf(parts);
+            ready = true;
+            running = Set.copyOf(parts);
         }
-        wakeIfNews();
+        wakeIfRejoinNeeded();
     }
 
     @Override
     public synchronized Map<Part, Integer> places() {
-        return places;
+        return nodeByPart;
     }
 
     @Override
     public void close() throws InterruptedException {
         closing = true;
         wake();
-        watch.interrupt();
-        member.join(TimeUnit.SECONDS.toMillis(2));
+        watchThread.interrupt();
+        memberThread.join(TimeUnit.SECONDS.toMillis(2));
         if (values != null) {
             values.close();
         }

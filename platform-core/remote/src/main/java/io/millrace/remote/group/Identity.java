@@ -5,6 +5,6 @@ package io.millrace.remote.group;
  *
  * @param clientId unique to this node and stable across restarts
  * @param http     the advertised address of its REST API, {@code host:port}
- * @param machine  the host name
+ * @param hostName  the host name
  */
-public record Identity(String clientId, String http, String machine) {}
+public record Identity(String clientId, String http, String hostName) {}

@@ -33,12 +33,12 @@ import org.slf4j.LoggerFactory;
 final class SharedValues implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedValues.class);
-    private static final int LIMIT_SECONDS = 30;
-    private static final Duration STEP = Duration.ofMillis(500);
+    private static final int TIMEOUT_SECONDS = 30;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final String topic;
     private final TopicPartition partition;
-    private final Runnable changed;
+    private final Runnable onChange;
     private final Producer<byte[], byte[]> producer;
     private final Consumer<byte[], byte[]> consumer;
     private final Thread reader;
@@ -47,18 +47,18 @@ final class SharedValues implements AutoCloseable {
     private long position;
     private volatile boolean closed;
     /** Accessed only by the reader thread. */
-    private boolean unread;
+    private boolean readFailing;
 
-    private SharedValues(String topic, ClusterSettings cluster, Runnable changed) {
+    private SharedValues(String topic, ClusterSettings cluster, Runnable onChange) {
         this.topic = topic;
         this.partition = new TopicPartition(topic, 0);
-        this.changed = changed;
-        Map<String, Object> writes = cluster.client("millrace-nodes-writer");
-        writes.put("linger.ms", 0);
-        this.producer = new KafkaProducer<>(writes, new ByteArraySerializer(), new ByteArraySerializer());
-        Map<String, Object> reads = cluster.client("millrace-nodes-reader");
-        reads.put("enable.auto.commit", false);
-        this.consumer = new KafkaConsumer<>(reads, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        this.onChange = onChange;
+        Map<String, Object> producerConfig = cluster.client("millrace-nodes-writer");
+        producerConfig.put("linger.ms", 0);
+        this.producer = new KafkaProducer<>(producerConfig, new ByteArraySerializer(), new ByteArraySerializer());
+        Map<String, Object> consumerConfig = cluster.client("millrace-nodes-reader");
+        consumerConfig.put("enable.auto.commit", false);
+        this.consumer = new KafkaConsumer<>(consumerConfig, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         this.reader = Thread.ofPlatform().daemon().name("millrace-nodes").unstarted(this::read);
     }
 
@@ -67,21 +67,21 @@ final class SharedValues implements AutoCloseable {
     }
 
     /** Creates the topic if necessary and blocks until it has been read to the end. */
-    static SharedValues open(ClusterSettings cluster, Admin admin, Runnable changed) throws InterruptedException, ExecutionException, TimeoutException {
+    static SharedValues open(ClusterSettings cluster, Admin admin, Runnable onChange) throws InterruptedException, ExecutionException, TimeoutException {
         String topic = topic(cluster.group());
         try {
-            admin.createTopics(List.of(new NewTopic(topic, 1, (short) -1).configs(Map.of("cleanup.policy", "compact")))).all().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) -1).configs(Map.of("cleanup.policy", "compact")))).all().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof TopicExistsException)) {
                 throw e;
             }
         }
-        SharedValues made = new SharedValues(topic, cluster, changed);
-        long end = admin.listOffsets(Map.of(made.partition, OffsetSpec.latest()), new ListOffsetsOptions()).partitionResult(made.partition)
-                .get(LIMIT_SECONDS, TimeUnit.SECONDS).offset();
-        made.reader.start();
-        made.await(end);
-        return made;
+        SharedValues store = new SharedValues(topic, cluster, onChange);
+        long end = admin.listOffsets(Map.of(store.partition, OffsetSpec.latest()), new ListOffsetsOptions()).partitionResult(store.partition)
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS).offset();
+        store.reader.start();
+        store.await(end);
+        return store;
     }
 
     private void read() {
@@ -90,15 +90,15 @@ final class SharedValues implements AutoCloseable {
             consumer.seekToBeginning(List.of(partition));
             while (!closed) {
                 try {
-                    follow();
-                    unread = false;
-                } catch (ApiException refused) {
-                    if (!unread) {
+                    pollOnce();
+                    readFailing = false;
+                } catch (ApiException e) {
+                    if (!readFailing) {
                         LOG.error("cannot read topic {}, so this node misses changes made on other nodes; will retry: {}", topic,
-                                Rights.told(refused, "READ on topic " + topic));
+                                AccessErrors.describe(e, "READ on topic " + topic));
                     }
-                    unread = true;
-                    Thread.sleep(STEP);
+                    readFailing = true;
+                    Thread.sleep(POLL_INTERVAL);
                 }
             }
         } catch (WakeupException | InterruptedException e) {
@@ -110,39 +110,39 @@ final class SharedValues implements AutoCloseable {
         }
     }
 
-    private void follow() {
-        var records = consumer.poll(STEP);
+    private void pollOnce() {
+        var records = consumer.poll(POLL_INTERVAL);
         synchronized (this) {
             records.forEach(this::apply);
             position = consumer.position(partition);
             notifyAll();
         }
         if (!records.isEmpty()) {
-            changed.run();
+            onChange.run();
         }
     }
 
-    private void apply(ConsumerRecord<byte[], byte[]> stored) {
-        String key = new String(stored.key(), StandardCharsets.UTF_8);
+    private void apply(ConsumerRecord<byte[], byte[]> record) {
+        String key = new String(record.key(), StandardCharsets.UTF_8);
         int slash = key.indexOf('/');
         if (slash > 0) {
             Map<String, byte[]> kind = values.computeIfAbsent(key.substring(0, slash), _ -> new TreeMap<>());
-            if (stored.value() == null) {
+            if (record.value() == null) {
                 kind.remove(key.substring(slash + 1));
             } else {
-                kind.put(key.substring(slash + 1), stored.value());
+                kind.put(key.substring(slash + 1), record.value());
             }
         }
     }
 
     private synchronized void await(long offset) throws InterruptedException, TimeoutException {
-        long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (position < offset) {
-            long left = TimeUnit.NANOSECONDS.toMillis(limit - System.nanoTime());
-            if (left <= 0) {
-                throw new TimeoutException("topic " + topic + " was not read to offset " + offset + " within " + LIMIT_SECONDS + " s");
+            long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+            if (remainingMs <= 0) {
+                throw new TimeoutException("topic " + topic + " was not read to offset " + offset + " within " + TIMEOUT_SECONDS + " s");
             }
-            wait(left);
+            wait(remainingMs);
         }
     }
 
@@ -153,7 +153,7 @@ final class SharedValues implements AutoCloseable {
     /** Returns when the value is stored and visible on this node. */
     void put(String kind, String name, byte[] value) {
         try {
-            long offset = producer.send(new ProducerRecord<>(topic, 0, (kind + "/" + name).getBytes(StandardCharsets.UTF_8), value)).get(LIMIT_SECONDS, TimeUnit.SECONDS)
+            long offset = producer.send(new ProducerRecord<>(topic, 0, (kind + "/" + name).getBytes(StandardCharsets.UTF_8), value)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .offset();
             await(offset + 1);
         } catch (InterruptedException e) {

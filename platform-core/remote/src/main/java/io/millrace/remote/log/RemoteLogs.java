@@ -13,12 +13,12 @@ import org.apache.kafka.common.TopicPartition;
 /** The partitions of the external cluster. None of them is stored in this process. */
 public final class RemoteLogs implements LocalLogs, AutoCloseable {
 
-    private final TopicTable topics;
-    private final Connections connections;
+    private final TopicMetadataCache topics;
+    private final BrokerConnections connections;
 
     public RemoteLogs(ClusterSettings cluster, Admin admin) {
-        this.topics = new TopicTable(admin);
-        this.connections = new Connections(cluster);
+        this.topics = new TopicMetadataCache(admin);
+        this.connections = new BrokerConnections(cluster);
     }
 
     @Override

@@ -33,17 +33,17 @@ final class RemoteReader implements LogReader {
 
     /** The last Fetch version that uses topic names instead of topic ids. */
     private static final short FETCH_VERSION = 12;
-    private static final short OLDEST_FETCH = 4;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final long PAUSE_MILLIS = 100;
-    private static final int LONGEST_WAIT_MILLIS = 1_000;
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
+    private static final short MIN_FETCH_VERSION = 4;
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+    private static final long RETRY_BACKOFF_MS = 100;
+    private static final int MAX_WAIT_MS = 1_000;
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-    private final TopicTable topics;
-    private final Connections connections;
+    private final TopicMetadataCache topics;
+    private final BrokerConnections connections;
     private final TopicPartition partition;
 
-    RemoteReader(TopicTable topics, Connections connections, TopicPartition partition) {
+    RemoteReader(TopicMetadataCache topics, BrokerConnections connections, TopicPartition partition) {
         this.topics = topics;
         this.connections = connections;
         this.partition = partition;
@@ -63,35 +63,35 @@ final class RemoteReader implements LogReader {
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
         PartitionData data = fetch(offset, maxBytes, isolation, 0);
         MemoryRecords records = (MemoryRecords) data.records();
-        ByteBuffer batches = records == null ? NOTHING : records.buffer().duplicate();
+        ByteBuffer batches = records == null ? EMPTY : records.buffer().duplicate();
         long next = offset;
         if (batches.hasRemaining()) {
-            int whole = 0;
+            int completeBytes = 0;
             for (RecordBatch batch : records.batches()) {
                 next = batch.nextOffset();
-                whole += batch.sizeInBytes();
+                completeBytes += batch.sizeInBytes();
             }
-            batches.limit(batches.position() + whole);
+            batches.limit(batches.position() + completeBytes);
         }
         long last = next;
         List<AbortedTransaction> aborted = data.abortedTransactions() == null ? List.of() : data.abortedTransactions().stream()
-                .filter(one -> one.firstOffset() < last).map(one -> new AbortedTransaction(one.producerId(), one.firstOffset())).toList();
+                .filter(txn -> txn.firstOffset() < last).map(txn -> new AbortedTransaction(txn.producerId(), txn.firstOffset())).toList();
         return new LogSlice(batches, next, end(data, isolation), aborted);
     }
 
     @Override
     public boolean awaitBeyond(long offset, Isolation isolation, Duration timeout) throws InterruptedException {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true) {
-            long left = timeout.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-            int now = (int) Math.max(0, Math.min(left, LONGEST_WAIT_MILLIS));
+            long remainingMs = timeout.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            int waitMs = (int) Math.max(0, Math.min(remainingMs, MAX_WAIT_MS));
             // Limit each wait, because leadership may move.
-            boolean isThere = end(fetch(offset, 1, isolation, now), isolation) > offset;
+            boolean hasData = end(fetch(offset, 1, isolation, waitMs), isolation) > offset;
             if (Thread.interrupted()) {
                 throw new InterruptedException("waiting for " + partition + " to grow beyond " + offset);
             }
-            if (isThere || left <= 0) {
-                return isThere;
+            if (hasData || remainingMs <= 0) {
+                return hasData;
             }
         }
     }
@@ -101,11 +101,11 @@ final class RemoteReader implements LogReader {
     }
 
     private PartitionData fetch(long offset, int maxBytes, Isolation isolation, int waitMillis) {
-        return led((leader, topic) -> {
-            FetchRequest.Builder question = new FetchRequest.Builder(OLDEST_FETCH, FETCH_VERSION, FetchRequest.CONSUMER_REPLICA_ID, -1, waitMillis, 1,
+        return sendToLeader((leader, topic) -> {
+            FetchRequest.Builder request = new FetchRequest.Builder(MIN_FETCH_VERSION, FETCH_VERSION, FetchRequest.CONSUMER_REPLICA_ID, -1, waitMillis, 1,
                     Map.of(partition, new FetchRequest.PartitionData(topic.topicId(), offset, FetchRequest.INVALID_LOG_START_OFFSET, maxBytes, Optional.empty())))
                     .isolationLevel(level(isolation));
-            FetchResponse response = (FetchResponse) connections.ask(leader, question);
+            FetchResponse response = (FetchResponse) connections.send(leader, request);
             check(response.error());
             PartitionData data = response.data().responses().getFirst().partitions().getFirst();
             if (Errors.forCode(data.errorCode()) == Errors.OFFSET_OUT_OF_RANGE) {
@@ -117,11 +117,11 @@ final class RemoteReader implements LogReader {
     }
 
     private long offset(long timestamp, Isolation isolation) {
-        ListOffsetsTopic asked = new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(
+        ListOffsetsTopic target = new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(
                 new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(timestamp)));
-        return led((leader, _) -> {
-            ListOffsetsResponse response = (ListOffsetsResponse) connections.ask(leader,
-                    ListOffsetsRequest.Builder.forConsumer(true, level(isolation)).setTargetTimes(List.of(asked)));
+        return sendToLeader((leader, _) -> {
+            ListOffsetsResponse response = (ListOffsetsResponse) connections.send(leader,
+                    ListOffsetsRequest.Builder.forConsumer(true, level(isolation)).setTargetTimes(List.of(target)));
             ListOffsetsPartitionResponse found = response.topics().getFirst().partitions().getFirst();
             check(Errors.forCode(found.errorCode()));
             return found.offset();
@@ -139,13 +139,13 @@ final class RemoteReader implements LogReader {
     }
 
     /** A request to a partition's leader. */
-    private interface Question<A> {
-        A ask(Node leader, TopicDescription topic) throws IOException, InterruptedException;
+    private interface LeaderRequest<A> {
+        A send(Node leader, TopicDescription topic) throws IOException, InterruptedException;
     }
 
     /** Sends the request to the partition's leader, retrying with fresh metadata until the timeout. */
-    private <A> A led(Question<A> question) {
-        long began = System.nanoTime();
+    private <A> A sendToLeader(LeaderRequest<A> request) {
+        long startNanos = System.nanoTime();
         while (true) {
             TopicDescription topic = topics.find(partition.topic()).filter(found -> partition.partition() < found.partitions().size())
                     .orElseThrow(() -> new UncheckedIOException(new IOException("partition " + partition + " does not exist")));
@@ -154,19 +154,19 @@ final class RemoteReader implements LogReader {
             try {
                 if (leader != null && !leader.isEmpty()) {
                     try {
-                        return question.ask(leader, topic);
-                    } catch (IOException unanswered) {
-                        failure = unanswered;
+                        return request.send(leader, topic);
+                    } catch (IOException e) {
+                        failure = e;
                     }
                 }
-                topics.forget(partition.topic());
-                if (System.nanoTime() - began > PATIENCE.toNanos()) {
+                topics.invalidate(partition.topic());
+                if (System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
                     throw new UncheckedIOException(new IOException("cannot read " + partition + ": " + failure.getMessage(), failure));
                 }
-                Thread.sleep(PAUSE_MILLIS);
-            } catch (InterruptedException stopped) {
+                Thread.sleep(RETRY_BACKOFF_MS);
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new UncheckedIOException(new IOException("interrupted while reading " + partition, stopped));
+                throw new UncheckedIOException(new IOException("interrupted while reading " + partition, e));
             }
         }
     }

@@ -20,13 +20,13 @@ public record ClusterSettings(String bootstrap, Map<String, String> clients, Str
 
     public static final String BOOTSTRAP = "bootstrap.servers";
     /** Settings that apply to the worker itself, although clients have settings with the same names. */
-    private static final Set<String> WORKERS = Set.of(BOOTSTRAP, "client.id", "metric.reporters", "auto.include.jmx.reporter", "enable.metrics.push");
-    private static final List<String> SECURITY = List.of("security.", "sasl.", "ssl.", "config.providers");
+    private static final Set<String> WORKER_SETTINGS = Set.of(BOOTSTRAP, "client.id", "metric.reporters", "auto.include.jmx.reporter", "enable.metrics.push");
+    private static final List<String> SECURITY_PREFIXES = List.of("security.", "sasl.", "ssl.", "config.providers");
 
     public static ClusterSettings of(NodeConfig config) {
         Map<String, String> clients = new TreeMap<>();
         for (String key : config.givenKeys()) {
-            if (!WORKERS.contains(key) && (AdminClientConfig.configNames().contains(key) || SECURITY.stream().anyMatch(key::startsWith))) {
+            if (!WORKER_SETTINGS.contains(key) && (AdminClientConfig.configNames().contains(key) || SECURITY_PREFIXES.stream().anyMatch(key::startsWith))) {
                 clients.put(key, config.get(key));
             }
         }
@@ -46,8 +46,8 @@ public record ClusterSettings(String bootstrap, Map<String, String> clients, Str
     }
 
     private static String topic(NodeConfig config, String kind, String suffix) {
-        String named = config.get(kind + ".storage.topic");
-        return named.isEmpty() ? config.get("group.id") + suffix : named;
+        String configured = config.get(kind + ".storage.topic");
+        return configured.isEmpty() ? config.get("group.id") + suffix : configured;
     }
 
     /** Returns the settings for a client with this client id. */

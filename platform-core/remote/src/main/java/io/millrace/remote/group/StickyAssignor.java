@@ -15,19 +15,19 @@ import java.util.TreeSet;
  * Assigns parts to members, sticky and cooperative. A part stays with its owner as long as the load is balanced. A part
  * that moves is first revoked, and is assigned to its new owner in a later rebalance, once it has stopped. Pure.
  */
-final class Sharing {
+final class StickyAssignor {
 
     private static final Comparator<Part> ORDER = Comparator.comparing(Part::work).thenComparingLong(Part::version).thenComparingInt(Part::number);
 
-    private final Map<String, Set<Part>> given = new TreeMap<>();
+    private final Map<String, Set<Part>> assigned = new TreeMap<>();
     private final Map<String, Long> versions = new HashMap<>();
     private final Set<Part> held = new HashSet<>();
 
     /** @param members by member id */
-    private Sharing(Map<String, Member> members) {
+    private StickyAssignor(Map<String, Member> members) {
         members.forEach((name, member) -> {
             if (member.works()) {
-                given.put(name, new TreeSet<>(ORDER));
+                assigned.put(name, new TreeSet<>(ORDER));
             }
         });
     }
@@ -37,16 +37,16 @@ final class Sharing {
      * @return the parts of each member, omitting members that are not ready yet
      */
     static Map<String, Set<Part>> of(Set<Part> plan, Map<String, Member> members) {
-        Sharing sharing = new Sharing(members);
-        sharing.keep(plan, members);
-        if (plan != null && !sharing.given.isEmpty()) {
-            sharing.level(plan.size());
-            sharing.give(plan);
+        StickyAssignor assignor = new StickyAssignor(members);
+        assignor.retainCurrent(plan, members);
+        if (plan != null && !assignor.assigned.isEmpty()) {
+            assignor.revokeSurplus(plan.size());
+            assignor.assignUnowned(plan);
         }
-        return sharing.given;
+        return assignor.assigned;
     }
 
-    private void keep(Set<Part> plan, Map<String, Member> members) {
+    private void retainCurrent(Set<Part> plan, Map<String, Member> members) {
         Map<String, Member> ordered = new TreeMap<>(members);
         ordered.values().forEach(member -> member.ending().forEach(this::hold));
         ordered.forEach((name, member) -> {
@@ -54,7 +54,7 @@ final class Sharing {
                 boolean free = held.add(part);
                 versions.merge(part.work(), part.version(), (one, other) -> one.equals(other) ? one : Long.valueOf(-1));
                 if (free && member.works() && (plan == null || plan.contains(part))) {
-                    given.get(name).add(part);
+                    assigned.get(name).add(part);
                 }
             }
         });
@@ -66,29 +66,29 @@ final class Sharing {
     }
 
     /** Revokes parts from members that have more than their even share. */
-    private void level(int parts) {
-        int share = parts / given.size();
-        int larger = parts % given.size();
-        List<Set<Part>> loaded = new ArrayList<>(given.values());
-        loaded.sort(Comparator.comparingInt((Set<Part> own) -> own.size()).reversed());
+    private void revokeSurplus(int parts) {
+        int quota = parts / assigned.size();
+        int remainder = parts % assigned.size();
+        List<Set<Part>> loaded = new ArrayList<>(assigned.values());
+        loaded.sort(Comparator.comparingInt((Set<Part> owned) -> owned.size()).reversed());
         for (int i = 0; i < loaded.size(); i++) {
-            Set<Part> own = loaded.get(i);
-            while (own.size() > share + (i < larger ? 1 : 0)) {
-                own.remove(surplus(own));
+            Set<Part> owned = loaded.get(i);
+            while (owned.size() > quota + (i < remainder ? 1 : 0)) {
+                owned.remove(pickSurplus(owned));
             }
         }
     }
 
     /** Picks a part of the work that the member has most parts of, so that each work spreads over the members. */
-    private static Part surplus(Set<Part> own) {
+    private static Part pickSurplus(Set<Part> owned) {
         Map<String, Integer> counts = new HashMap<>();
-        own.forEach(part -> counts.merge(part.work(), 1, Integer::sum));
-        return own.stream().max(Comparator.comparingInt((Part part) -> counts.get(part.work())).thenComparing(ORDER)).orElseThrow();
+        owned.forEach(part -> counts.merge(part.work(), 1, Integer::sum));
+        return owned.stream().max(Comparator.comparingInt((Part part) -> counts.get(part.work())).thenComparing(ORDER)).orElseThrow();
     }
 
-    private void give(Set<Part> plan) {
+    private void assignUnowned(Set<Part> plan) {
         plan.stream().sorted(ORDER).filter(part -> !held.contains(part) && versions.getOrDefault(part.work(), part.version()) == part.version()).forEach(part ->
-                given.values().stream().min(Comparator.comparingInt((Set<Part> own) -> own.size()).thenComparingLong(own -> of(part.work(), own))).orElseThrow().add(part));
+                assigned.values().stream().min(Comparator.comparingInt((Set<Part> owned) -> owned.size()).thenComparingLong(owned -> of(part.work(), owned))).orElseThrow().add(part));
     }
 
     /** Returns the parts in a stable order, so that unchanged member metadata serializes to the same bytes. */
@@ -98,7 +98,7 @@ final class Sharing {
         return ordered;
     }
 
-    private static long of(String work, Set<Part> own) {
-        return own.stream().filter(part -> part.work().equals(work)).count();
+    private static long of(String work, Set<Part> owned) {
+        return owned.stream().filter(part -> part.work().equals(work)).count();
     }
 }

@@ -8,26 +8,26 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Names the missing ACL in an authorization failure. Kafka's own messages omit the operation and the resource. */
-public final class MissingRight {
+public final class MissingPermission {
 
-    private MissingRight() {}
+    private MissingPermission() {}
 
     /**
      * @param sink          whether the failed task is a sink task
      * @param transactional supplies the transactional id of a source task that has one
      * @return the failure, wrapped in an exception that names the permission if a missing one caused it
      */
-    public static Throwable named(Throwable failure, boolean sink, Supplier<String> transactional) {
+    public static Throwable explain(Throwable failure, boolean sink, Supplier<String> transactional) {
         for (Throwable cause = failure; cause != null && cause != cause.getCause(); cause = cause.getCause()) {
-            String right = switch (cause) {
+            String permission = switch (cause) {
                 case TransactionalIdAuthorizationException _ -> "WRITE on transactional id " + transactional.get();
                 case TopicAuthorizationException topics when !topics.unauthorizedTopics().isEmpty() -> (sink ? "READ" : "WRITE") + " on topic "
                         + String.join(", ", topics.unauthorizedTopics());
                 case GroupAuthorizationException group when group.groupId() != null -> "READ on group " + group.groupId();
                 default -> "";
             };
-            if (!right.isEmpty()) {
-                return new ConnectException("this task's Kafka user lacks the permission " + right + "; add it with kafka-acls", failure);
+            if (!permission.isEmpty()) {
+                return new ConnectException("this task's Kafka user lacks the permission " + permission + "; add it with kafka-acls", failure);
             }
             if (cause instanceof AuthorizationException) {
                 return failure;

@@ -11,53 +11,53 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The group leader's side of a rebalance: computes the assignments from the members' metadata. Pure. */
-final class Leader {
+final class GroupLeader {
 
-    private Leader() {}
+    private GroupLeader() {}
 
     /**
      * @param self    the leader's member id
-     * @param plan    see {@link Sharing}
+     * @param plan    see {@link StickyAssignor}
      * @param members all members, by member id
      */
-    static Round.Shared decide(String self, Set<Part> plan, Map<String, Member> members) {
+    static Assignment.Result assign(String self, Set<Part> plan, Map<String, Member> members) {
         Member leader = members.get(self);
         Map<String, Member> accepted = new TreeMap<>(members);
-        Map<String, Round> rounds = new HashMap<>();
+        Map<String, Assignment> assignments = new HashMap<>();
         members.forEach((name, member) -> {
             if (!member.configs().equals(leader.configs())) {
                 accepted.remove(name);
-                rounds.put(name, new Round("the other nodes of the group store their connectors in topic " + leader.configs() + ", but this node uses "
+                assignments.put(name, new Assignment("the other nodes of the group store their connectors in topic " + leader.configs() + ", but this node uses "
                         + member.configs() + "; give this node another group.id, or the same config.storage.topic", -1, -1, List.of(), Set.of()));
             }
         });
-        Map<String, Integer> ids = ids(accepted);
-        List<Round.Peer> nodes = accepted.keySet().stream().map(name -> new Round.Peer(ids.get(name), name, accepted.get(name).http(), accepted.get(name).machine()))
-                .sorted(Comparator.comparingInt(Round.Peer::id)).toList();
-        Map<Part, Integer> places = new HashMap<>();
-        Map<String, Set<Part>> shares = Sharing.of(plan, accepted);
+        Map<String, Integer> ids = assignIds(accepted);
+        List<Assignment.Peer> nodes = accepted.keySet().stream().map(name -> new Assignment.Peer(ids.get(name), name, accepted.get(name).http(), accepted.get(name).machine()))
+                .sorted(Comparator.comparingInt(Assignment.Peer::id)).toList();
+        Map<Part, Integer> nodeByPart = new HashMap<>();
+        Map<String, Set<Part>> partsByMember = StickyAssignor.of(plan, accepted);
         accepted.keySet().forEach(name -> {
-            Set<Part> own = shares.getOrDefault(name, Set.of());
-            own.forEach(part -> places.put(part, ids.get(name)));
-            rounds.put(name, new Round("", ids.get(name), ids.get(self), nodes, own));
+            Set<Part> assigned = partsByMember.getOrDefault(name, Set.of());
+            assigned.forEach(part -> nodeByPart.put(part, ids.get(name)));
+            assignments.put(name, new Assignment("", ids.get(name), ids.get(self), nodes, assigned));
         });
-        return new Round.Shared(rounds, places);
+        return new Assignment.Result(assignments, nodeByPart);
     }
 
     /** Assigns node ids. A member that already has one keeps it. */
-    private static Map<String, Integer> ids(Map<String, Member> members) {
+    private static Map<String, Integer> assignIds(Map<String, Member> members) {
         Map<String, Integer> ids = new HashMap<>();
         Set<Integer> taken = new HashSet<>();
-        List<String> without = new ArrayList<>();
+        List<String> withoutId = new ArrayList<>();
         members.forEach((name, member) -> {
             if (member.id() >= 0 && taken.add(member.id())) {
                 ids.put(name, member.id());
             } else {
-                without.add(name);
+                withoutId.add(name);
             }
         });
         int next = 0;
-        for (String name : without) {
+        for (String name : withoutId) {
             while (!taken.add(next)) {
                 next++;
             }

@@ -17,40 +17,40 @@ import java.util.function.Consumer;
  * notice only at the session timeout, after at least six seconds. A member that does not respond at all may still be
  * alive and is left to the session timeout.
  */
-final class Neighbourhood {
+final class FailureDetector {
 
-    private static final int CONNECT_MILLIS = 300;
-    private static final int REFUSALS = 2;
+    private static final int CONNECT_TIMEOUT_MS = 300;
+    private static final int REFUSAL_THRESHOLD = 2;
 
     private final String machine;
-    private final Consumer<String> dead;
-    private final Set<String> seen = new HashSet<>();
-    private final Map<String, Integer> refused = new HashMap<>();
+    private final Consumer<String> onDead;
+    private final Set<String> everConnected = new HashSet<>();
+    private final Map<String, Integer> refusalCounts = new HashMap<>();
 
     /**
      * @param machine this node's host name
      * @param onDead  called with the member id of each dead member
      */
-    Neighbourhood(String machine, Consumer<String> dead) {
+    FailureDetector(String machine, Consumer<String> onDead) {
         this.machine = machine;
-        this.dead = dead;
+        this.onDead = onDead;
     }
 
-    void look(List<Round.Peer> peers) {
-        seen.retainAll(peers.stream().map(Round.Peer::member).toList());
-        refused.keySet().retainAll(seen);
-        for (Round.Peer peer : peers) {
-            if (refuses(peer)) {
-                if (seen.contains(peer.member()) && refused.merge(peer.member(), 1, Integer::sum) == REFUSALS) {
-                    dead.accept(peer.member());
+    void probe(List<Assignment.Peer> peers) {
+        everConnected.retainAll(peers.stream().map(Assignment.Peer::member).toList());
+        refusalCounts.keySet().retainAll(everConnected);
+        for (Assignment.Peer peer : peers) {
+            if (refusesConnection(peer)) {
+                if (everConnected.contains(peer.member()) && refusalCounts.merge(peer.member(), 1, Integer::sum) == REFUSAL_THRESHOLD) {
+                    onDead.accept(peer.member());
                 }
             } else {
-                refused.remove(peer.member());
+                refusalCounts.remove(peer.member());
             }
         }
     }
 
-    private boolean refuses(Round.Peer peer) {
+    private boolean refusesConnection(Assignment.Peer peer) {
         int colon = peer.http().lastIndexOf(':');
         if (colon < 0) {
             return false;
@@ -60,12 +60,12 @@ final class Neighbourhood {
             if (host.isLoopbackAddress() && !machine.equals(peer.machine())) {
                 return false;
             }
-            socket.connect(new InetSocketAddress(host, Integer.parseInt(peer.http().substring(colon + 1))), CONNECT_MILLIS);
-            seen.add(peer.member());
+            socket.connect(new InetSocketAddress(host, Integer.parseInt(peer.http().substring(colon + 1))), CONNECT_TIMEOUT_MS);
+            everConnected.add(peer.member());
             return false;
         } catch (ConnectException e) {
             return String.valueOf(e.getMessage()).contains("refused");
-        } catch (IOException silent) {
+        } catch (IOException e) {
             return false;
         }
     }

@@ -1,18 +1,18 @@
 package io.millrace.remote.group;
 
 /** Tracks why this node is waiting and when to log it: at the start, once a minute, at the end. Pure, thread-safe. */
-public final class Trouble {
+public final class WaitReporter {
 
     private static final long MINUTE_MILLIS = 60_000;
 
-    private final String what;
+    private final String prefix;
     private String reason = "";
-    private long beganAt;
-    private long saidAt;
+    private long startedAtMs;
+    private long lastLoggedMs;
 
     /** @param prefix starts each line, such as {@code waiting for the cluster} */
-    public Trouble(String what) {
-        this.what = what;
+    public WaitReporter(String prefix) {
+        this.prefix = prefix;
     }
 
     /** Returns why the node is waiting, or an empty string if it is not. */
@@ -25,30 +25,30 @@ public final class Trouble {
      *
      * @return the line to log; empty if none is due
      */
-    public synchronized String lasts(String why, long nowMillis) {
+    public synchronized String onWaiting(String newReason, long nowMillis) {
         if (reason.isEmpty()) {
-            beganAt = nowMillis;
+            startedAtMs = nowMillis;
         }
-        boolean isNew = !why.equals(reason);
-        reason = why;
-        if (!isNew && nowMillis - saidAt < MINUTE_MILLIS) {
+        boolean isNew = !newReason.equals(reason);
+        reason = newReason;
+        if (!isNew && nowMillis - lastLoggedMs < MINUTE_MILLIS) {
             return "";
         }
-        saidAt = nowMillis;
-        return what + ": " + why + (isNew ? "" : ", for " + seconds(nowMillis) + " s so far");
+        lastLoggedMs = nowMillis;
+        return prefix + ": " + newReason + (isNew ? "" : ", for " + seconds(nowMillis) + " s so far");
     }
 
     /** @return the line to log; empty if the node was not waiting */
-    public synchronized String ends(long nowMillis) {
+    public synchronized String onFinished(long nowMillis) {
         if (reason.isEmpty()) {
             return "";
         }
-        String line = "finished " + what + " after " + seconds(nowMillis) + " s";
+        String line = "finished " + prefix + " after " + seconds(nowMillis) + " s";
         reason = "";
         return line;
     }
 
     private long seconds(long nowMillis) {
-        return (nowMillis - beganAt) / 1_000;
+        return (nowMillis - startedAtMs) / 1_000;
     }
 }

@@ -13,13 +13,13 @@ import java.util.Set;
  * @param nodes   all members
  * @param own     the parts assigned to the member
  */
-record Round(String refusal, int self, int leader, List<Peer> nodes, Set<Part> own) {
+record Assignment(String refusal, int self, int leader, List<Peer> nodes, Set<Part> own) {
 
-    static final Round NONE = new Round("", -1, -1, List.of(), Set.of());
+    static final Assignment NONE = new Assignment("", -1, -1, List.of(), Set.of());
 
     /** @param member the member id */
     record Peer(int id, String member, String http, String machine) {}
 
     /** @param nodeByPart the node id that each part is assigned to; known only to the leader */
-    record Shared(Map<String, Round> rounds, Map<Part, Integer> places) {}
+    record Result(Map<String, Assignment> assignments, Map<Part, Integer> nodeByPart) {}
 }

@@ -31,19 +31,19 @@ import org.apache.kafka.common.utils.Time;
  * A pool of connections to the cluster's brokers. Each connection has one request in flight, because a fetch that waits
  * for records would block the requests behind it. The pool grows to the number of concurrent requests. Thread-safe.
  */
-final class Connections implements AutoCloseable {
+final class BrokerConnections implements AutoCloseable {
 
-    private static final int REQUEST_MILLIS = 30_000;
-    private static final int CONNECT_MILLIS = 10_000;
+    private static final int REQUEST_TIMEOUT_MS = 30_000;
+    private static final int CONNECT_TIMEOUT_MS = 10_000;
 
     private final AdminClientConfig config;
-    private final Map<String, Deque<Link>> idle = new HashMap<>();
+    private final Map<String, Deque<PooledClient>> idle = new HashMap<>();
     /** Platform threads: a client's selector would pin the carrier of a virtual thread. */
     private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().name("kafka-reads-", 0).daemon().factory());
     private boolean closed;
 
     /** @param metrics one registry per client, because two clients cannot register the same metrics */
-    private record Link(NetworkClient client, Metrics metrics) {
+    private record PooledClient(NetworkClient client, Metrics metrics) {
 
         void close() {
             client.close();
@@ -51,37 +51,37 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    Connections(ClusterSettings cluster) {
+    BrokerConnections(ClusterSettings cluster) {
         this.config = new AdminClientConfig(cluster.client("millrace-reader"));
     }
 
     /** Sends the request and blocks until the response arrives. */
-    AbstractResponse ask(Node node, AbstractRequest.Builder<?> question) throws IOException, InterruptedException {
+    AbstractResponse send(Node node, AbstractRequest.Builder<?> request) throws IOException, InterruptedException {
         try {
-            return threads.submit(() -> exchange(node, question)).get();
-        } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof IOException unanswered ? unanswered : new IOException(failed.getCause().getMessage(), failed.getCause());
+            return threads.submit(() -> exchange(node, request)).get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause().getMessage(), e.getCause());
         }
     }
 
-    private AbstractResponse exchange(Node node, AbstractRequest.Builder<?> question) throws IOException {
-        Link link = take(node);
-        NetworkClient client = link.client();
-        boolean well = false;
+    private AbstractResponse exchange(Node node, AbstractRequest.Builder<?> request) throws IOException {
+        PooledClient pooled = borrow(node);
+        NetworkClient client = pooled.client();
+        boolean succeeded = false;
         try {
-            if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, CONNECT_MILLIS)) {
-                throw new IOException("no connection to " + node.host() + ":" + node.port() + " within " + CONNECT_MILLIS + " ms");
+            if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, CONNECT_TIMEOUT_MS)) {
+                throw new IOException("no connection to " + node.host() + ":" + node.port() + " within " + CONNECT_TIMEOUT_MS + " ms");
             }
-            ClientResponse response = NetworkClientUtils.sendAndReceive(client, client.newClientRequest(node.idString(), question, Time.SYSTEM.milliseconds(), true), Time.SYSTEM);
-            well = true;
+            ClientResponse response = NetworkClientUtils.sendAndReceive(client, client.newClientRequest(node.idString(), request, Time.SYSTEM.milliseconds(), true), Time.SYSTEM);
+            succeeded = true;
             return response.responseBody();
-        } catch (KafkaException refused) {
-            throw new IOException(node.host() + ":" + node.port() + ": " + refused.getMessage(), refused);
+        } catch (KafkaException e) {
+            throw new IOException(node.host() + ":" + node.port() + ": " + e.getMessage(), e);
         } finally {
-            if (well) {
-                giveBack(node, link);
+            if (succeeded) {
+                release(node, pooled);
             } else {
-                link.close();
+                pooled.close();
             }
         }
     }
@@ -90,38 +90,38 @@ final class Connections implements AutoCloseable {
         return node.idString() + "@" + node.host() + ":" + node.port();
     }
 
-    private Link take(Node node) throws IOException {
+    private PooledClient borrow(Node node) throws IOException {
         synchronized (this) {
             if (closed) {
                 throw new IOException("the platform is stopping");
             }
-            Deque<Link> known = idle.get(key(node));
-            if (known != null && !known.isEmpty()) {
-                return known.pop();
+            Deque<PooledClient> pool = idle.get(key(node));
+            if (pool != null && !pool.isEmpty()) {
+                return pool.pop();
             }
         }
         Metrics metrics = new Metrics();
         try (var _ = PluginScope.of(NetworkClient.class.getClassLoader())) {
-            return new Link(ClientUtils.createNetworkClient(config, "millrace-reader", metrics, "millrace-reader", new LogContext(), new ApiVersions(), Time.SYSTEM, 1,
-                    REQUEST_MILLIS, null, new ManualMetadataUpdater(List.of(node)), new DefaultHostResolver(), null, null), metrics);
+            return new PooledClient(ClientUtils.createNetworkClient(config, "millrace-reader", metrics, "millrace-reader", new LogContext(), new ApiVersions(), Time.SYSTEM, 1,
+                    REQUEST_TIMEOUT_MS, null, new ManualMetadataUpdater(List.of(node)), new DefaultHostResolver(), null, null), metrics);
         }
     }
 
-    private void giveBack(Node node, Link link) {
+    private void release(Node node, PooledClient pooled) {
         synchronized (this) {
             if (!closed) {
-                idle.computeIfAbsent(key(node), _ -> new ArrayDeque<>()).push(link);
+                idle.computeIfAbsent(key(node), _ -> new ArrayDeque<>()).push(pooled);
                 return;
             }
         }
-        link.close();
+        pooled.close();
     }
 
     @Override
     public void close() {
         synchronized (this) {
             closed = true;
-            idle.values().forEach(links -> links.forEach(Link::close));
+            idle.values().forEach(pool -> pool.forEach(PooledClient::close));
             idle.clear();
         }
         threads.shutdownNow();

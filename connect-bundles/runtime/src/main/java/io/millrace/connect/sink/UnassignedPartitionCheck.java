@@ -24,53 +24,53 @@ import org.slf4j.LoggerFactory;
  * killed one inherits its partitions without a rebalance (static membership, KIP-345). Its consumer does not see topics
  * and partitions created in between as a change, so they would never be read. For use by the task's thread.
  */
-final class UnreadPartitions implements AutoCloseable {
+final class UnassignedPartitionCheck implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(UnreadPartitions.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Logger LOG = LoggerFactory.getLogger(UnassignedPartitionCheck.class);
+    private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(10);
 
     private final TaskSetup setup;
-    private final Set<TopicPartition> unread = new HashSet<>();
+    private final Set<TopicPartition> unassigned = new HashSet<>();
     /** Both are null unless the other tasks' assignments are being fetched. */
     private Admin admin;
     private KafkaFuture<ConsumerGroupDescription> group;
     private boolean done;
 
-    UnreadPartitions(TaskSetup setup) {
+    UnassignedPartitionCheck(TaskSetup setup) {
         this.setup = setup;
     }
 
     /** Called after each poll once the consumer has its assignment. Does not wait for the group description. */
-    void look(Consumer<byte[], byte[]> consumer) throws InterruptedException {
+    void check(Consumer<byte[], byte[]> consumer) throws InterruptedException {
         if (done) {
             return;
         }
         try {
             if (group == null) {
-                ask(consumer);
+                describeGroup(consumer);
             } else if (group.isDone()) {
-                group.get().members().forEach(member -> unread.removeAll(member.assignment().topicPartitions()));
+                group.get().members().forEach(member -> unassigned.removeAll(member.assignment().topicPartitions()));
                 // In any other state a rebalance is already in progress.
-                if (!unread.isEmpty() && group.get().groupState() == GroupState.STABLE) {
+                if (!unassigned.isEmpty() && group.get().groupState() == GroupState.STABLE) {
                     consumer.enforceRebalance("some partitions are not assigned to any task");
                 }
                 close();
             }
-        } catch (WakeupException stopping) {
+        } catch (WakeupException e) {
             close();
-        } catch (ExecutionException | KafkaException unknown) {
-            LOG.debug("task {} cannot check whether all partitions are assigned", setup.id(), unknown);
+        } catch (ExecutionException | KafkaException e) {
+            LOG.debug("task {} cannot check whether all partitions are assigned", setup.id(), e);
             consumer.enforceRebalance("cannot check whether all partitions are assigned");
             close();
         }
     }
 
-    private void ask(Consumer<byte[], byte[]> consumer) {
+    private void describeGroup(Consumer<byte[], byte[]> consumer) {
         for (String topic : consumer.subscription()) {
-            consumer.partitionsFor(topic, PATIENCE).forEach(partition -> unread.add(new TopicPartition(topic, partition.partition())));
+            consumer.partitionsFor(topic, METADATA_TIMEOUT).forEach(partition -> unassigned.add(new TopicPartition(topic, partition.partition())));
         }
-        unread.removeAll(consumer.assignment());
-        done = unread.isEmpty();
+        unassigned.removeAll(consumer.assignment());
+        done = unassigned.isEmpty();
         if (!done) {
             // Use the consumer's cluster and credentials.
             Map<String, Object> settings = SinkGroup.settings(setup);

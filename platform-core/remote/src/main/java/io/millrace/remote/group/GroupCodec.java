@@ -12,33 +12,33 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /** Encodes member metadata and assignments as gzipped JSON: the coordinator stores them all in a single record. */
-final class Wire {
+final class GroupCodec {
 
     private static final ObjectMapper JSON = new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     /** Far larger than any group metadata record. */
-    private static final int MOST = 64 << 20;
+    private static final int MAX_BYTES = 64 << 20;
 
-    private Wire() {}
+    private GroupCodec() {}
 
-    static ByteBuffer pack(Object told) {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (GZIPOutputStream zip = new GZIPOutputStream(packed)) {
-            zip.write(JSON.writeValueAsBytes(told));
+    static ByteBuffer encode(Object value) {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (GZIPOutputStream zip = new GZIPOutputStream(compressed)) {
+            zip.write(JSON.writeValueAsBytes(value));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return ByteBuffer.wrap(packed.toByteArray());
+        return ByteBuffer.wrap(compressed.toByteArray());
     }
 
-    static <T> T unpack(ByteBuffer packed, TypeReference<T> type) {
-        byte[] bytes = new byte[packed.remaining()];
-        packed.duplicate().get(bytes);
-        return unpack(bytes, type);
+    static <T> T decode(ByteBuffer compressed, TypeReference<T> type) {
+        byte[] bytes = new byte[compressed.remaining()];
+        compressed.duplicate().get(bytes);
+        return decode(bytes, type);
     }
 
-    static <T> T unpack(byte[] packed, TypeReference<T> type) {
-        try (GZIPInputStream zip = new GZIPInputStream(new ByteArrayInputStream(packed))) {
-            return JSON.readValue(zip.readNBytes(MOST), type);
+    static <T> T decode(byte[] compressed, TypeReference<T> type) {
+        try (GZIPInputStream zip = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
+            return JSON.readValue(zip.readNBytes(MAX_BYTES), type);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot parse the data of another group member, which may run another version: " + e.getMessage(), e);
         }

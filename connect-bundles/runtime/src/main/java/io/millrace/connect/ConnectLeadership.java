@@ -17,29 +17,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** All connectors of a cluster run on one node. Keeps the Connect runtime open while this node has that role. */
-final class ConnectDuty implements AutoCloseable {
+final class ConnectLeadership implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectDuty.class);
-    private static final String NAME = "connect";
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectLeadership.class);
+    private static final String ROLE = "connect";
     /** Shorter than the clients' request timeout. */
-    private static final Duration REST_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration REST_WAIT_TIMEOUT = Duration.ofSeconds(20);
 
     private final BundleContext context;
     private final NodeConfig config;
     private final Broker broker;
     private final Cluster cluster;
     private final ConnectorFolder files;
-    private final Doorkeeper doorkeeper = new Doorkeeper(REST_PATIENCE, NAME);
+    private final Doorkeeper doorkeeper = new Doorkeeper(REST_WAIT_TIMEOUT, ROLE);
     private final Semaphore changes = new Semaphore(1);
-    private final Thread follower = Thread.ofVirtual().name("connect-leadership").unstarted(this::follow);
+    private final Thread watcher = Thread.ofVirtual().name("connect-leadership").unstarted(this::watch);
     private volatile boolean closing;
-    private volatile boolean runs;
-    private ServiceRegistration<?> entrance;
+    private volatile boolean running;
+    private ServiceRegistration<?> registration;
     private Cluster.Subscription subscription;
     /** Null while another node is the Connect leader. Accessed only by the watcher thread. */
     private ConnectRuntime runtime;
 
-    ConnectDuty(BundleContext context, NodeConfig config, Broker broker, Cluster cluster, ConnectorFolder files) {
+    ConnectLeadership(BundleContext context, NodeConfig config, Broker broker, Cluster cluster, ConnectorFolder files) {
         this.context = context;
         this.config = config;
         this.broker = broker;
@@ -48,85 +48,85 @@ final class ConnectDuty implements AutoCloseable {
     }
 
     void start() {
-        entrance = context.registerService(new String[] {HttpResource.class.getName(), HealthCheck.class.getName()}, doorkeeper, null);
+        registration = context.registerService(new String[] {HttpResource.class.getName(), HealthCheck.class.getName()}, doorkeeper, null);
         subscription = cluster.onChange(changes::release);
-        follower.start();
+        watcher.start();
     }
 
-    private void follow() {
+    private void watch() {
         try {
             while (!closing) {
                 changes.acquire();
                 changes.drainPermits();
                 if (!closing) {
-                    look();
+                    reconcile();
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            end();
+            closeRuntime();
         }
     }
 
-    private void look() throws InterruptedException {
+    private void reconcile() throws InterruptedException {
         if (cluster.sharedWork().isPresent()) {
-            share();
+            reconcileShared();
             return;
         }
-        if (has()) {
+        if (isLeader()) {
             if (runtime == null) {
-                runs = true;
+                running = true;
                 doorkeeper.starting();
-                open(this::has);
+                open(this::isLeader);
             }
             return;
         }
-        String where = where();
+        String location = describeLeader();
         // Reject requests first, so that none starts a connector that is being stopped.
-        doorkeeper.elsewhere(where);
+        doorkeeper.elsewhere(location);
         if (runtime != null) {
-            LOG.info("stopping the connectors on this node: {}", where);
-            end();
+            LOG.info("stopping the connectors on this node: {}", location);
+            closeRuntime();
         }
     }
 
     /** Every node runs some of the tasks. The runtime itself checks whether this node is the leader. */
-    private void share() throws InterruptedException {
-        if (!cluster.has(NAME)) {
-            doorkeeper.elsewhere(where());
+    private void reconcileShared() throws InterruptedException {
+        if (!cluster.has(ROLE)) {
+            doorkeeper.elsewhere(describeLeader());
         }
         if (runtime == null) {
-            open(() -> cluster.has(NAME));
+            open(() -> cluster.has(ROLE));
         } else {
             runtime.look();
         }
     }
 
-    private void open(BooleanSupplier onDuty) {
-        runtime = new ConnectRuntime(context, config, broker, cluster, onDuty, files, doorkeeper);
+    private void open(BooleanSupplier isLeader) {
+        runtime = new ConnectRuntime(context, config, broker, cluster, isLeader, files, doorkeeper);
         runtime.start();
     }
 
     /** A single node briefly loses its lease when others join, but no other node could take over its connectors. */
-    private boolean has() {
-        return cluster.has(NAME) || runs && cluster.nodes().size() == 1;
+    private boolean isLeader() {
+        return cluster.has(ROLE) || running && cluster.nodes().size() == 1;
     }
 
-    private String where() {
-        ClusterNode holder = cluster.holder(NAME);
-        if (holder == null) {
+    private String describeLeader() {
+        ClusterNode leader = cluster.holder(ROLE);
+        if (leader == null) {
             return "no node runs the connectors yet";
         }
-        return holder.id() == broker.nodeId() ? "this node cannot reach the other nodes, so connectors run on another node"
-                : "connectors run on node " + holder.id();
+        return leader.id() == broker.nodeId() ? "this node cannot reach the other nodes, so connectors run on another node"
+                : "connectors run on node " + leader.id();
     }
 
-    private void end() {
+    private void closeRuntime() {
         if (runtime != null) {
             runtime.close();
             runtime = null;
-            runs = false;
+            running = false;
         }
     }
 
@@ -137,14 +137,14 @@ final class ConnectDuty implements AutoCloseable {
         // Release the requests that are waiting for the runtime.
         doorkeeper.delayed("the platform is stopping");
         try {
-            entrance.unregister();
+            registration.unregister();
         } catch (IllegalStateException e) {
             LOG.debug("already unregistered", e);
         }
         closing = true;
         changes.release();
         try {
-            follower.join();
+            watcher.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

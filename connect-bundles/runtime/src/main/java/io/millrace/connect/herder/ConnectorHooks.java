@@ -19,9 +19,9 @@ import org.apache.kafka.connect.errors.ConnectException;
  * Calls optional connector methods that are not part of the Kafka Connect API. They are public, found by name and take
  * maps. A class that has them needs no Millrace dependency and also runs in Kafka Connect, which never calls them.
  */
-final class OwnMethods {
+final class ConnectorHooks {
 
-    private OwnMethods() {}
+    private ConnectorHooks() {}
 
     /** A connector class and its configuration with resolved variables. */
     record Target(Catalog.Entry entry, Map<String, String> config) {}
@@ -39,19 +39,19 @@ final class OwnMethods {
      * @param threadName the name of the calling thread
      * @return empty if the class has no such method, or if it returned null
      */
-    static Optional<Object> call(String what, Provided provided, Duration limit, String name, Map<?, ?>... arguments) throws InterruptedException {
-        return Isolated.call(what, provided.loader(), limit, () -> {
-            Connector called = provided.instantiate(Connector.class);
+    static Optional<Object> call(String threadName, Provided provided, Duration timeout, String name, Map<?, ?>... arguments) throws InterruptedException {
+        return Isolated.call(threadName, provided.loader(), timeout, () -> {
+            Connector instance = provided.instantiate(Connector.class);
             Class<?>[] types = new Class<?>[arguments.length];
             Arrays.fill(types, Map.class);
             Method method;
             try {
-                method = called.getClass().getMethod(name, types);
+                method = instance.getClass().getMethod(name, types);
             } catch (NoSuchMethodException e) {
                 return Optional.empty();
             }
             try {
-                return Optional.ofNullable(method.invoke(called, (Object[]) arguments));
+                return Optional.ofNullable(method.invoke(instance, (Object[]) arguments));
             } catch (InvocationTargetException e) {
                 throw e.getCause() instanceof RuntimeException cause ? cause : new ConnectException(name + " failed: " + e.getCause(), e.getCause());
             }

@@ -15,49 +15,49 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Caches the cluster's topic metadata for one second. Thread-safe. */
-final class TopicTable {
+final class TopicMetadataCache {
 
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int LIMIT_SECONDS = 30;
+    private static final long TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int TIMEOUT_SECONDS = 30;
 
     /** @param topic empty if the topic does not exist */
-    private record Known(Optional<TopicDescription> topic, long at) {}
+    private record Entry(Optional<TopicDescription> topic, long fetchedNanos) {}
 
     private final Admin admin;
-    private final Map<String, Known> topics = new ConcurrentHashMap<>();
+    private final Map<String, Entry> topics = new ConcurrentHashMap<>();
     /** Null until first requested. Guarded by the monitor, as is the time of the fetch. */
     private Set<String> names;
-    private long namesAt;
+    private long namesFetchedNanos;
 
-    TopicTable(Admin admin) {
+    TopicMetadataCache(Admin admin) {
         this.admin = admin;
     }
 
     /** @throws KafkaException if the metadata request fails */
     Optional<TopicDescription> find(String topic) {
-        Known known = topics.get(topic);
-        if (known == null || System.nanoTime() - known.at() > FRESH_NANOS) {
-            known = new Known(ask(topic), System.nanoTime());
-            topics.put(topic, known);
+        Entry entry = topics.get(topic);
+        if (entry == null || System.nanoTime() - entry.fetchedNanos() > TTL_NANOS) {
+            entry = new Entry(describe(topic), System.nanoTime());
+            topics.put(topic, entry);
         }
-        return known.topic();
+        return entry.topic();
     }
 
     /** Drops the cached entry after a leader did not respond, because leadership may have moved. */
-    void forget(String topic) {
+    void invalidate(String topic) {
         topics.remove(topic);
     }
 
     /** Returns the names of all non-internal topics, or throws {@link KafkaException} if the request fails. */
     synchronized Set<String> names() {
-        if (names == null || System.nanoTime() - namesAt > FRESH_NANOS) {
+        if (names == null || System.nanoTime() - namesFetchedNanos > TTL_NANOS) {
             names = Set.copyOf(await(admin.listTopics().names(), "the topics"));
-            namesAt = System.nanoTime();
+            namesFetchedNanos = System.nanoTime();
         }
         return names;
     }
 
-    private Optional<TopicDescription> ask(String topic) {
+    private Optional<TopicDescription> describe(String topic) {
         try {
             return Optional.of(await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic), "topic " + topic));
         } catch (KafkaException e) {
@@ -68,16 +68,16 @@ final class TopicTable {
         }
     }
 
-    private static <T> T await(KafkaFuture<T> answer, String what) {
+    private static <T> T await(KafkaFuture<T> future, String subject) {
         try {
-            return answer.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw new KafkaException("cannot fetch the metadata of " + what + ": " + e.getCause().getMessage(), e.getCause());
+            throw new KafkaException("cannot fetch the metadata of " + subject + ": " + e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {
-            throw new KafkaException("cannot fetch the metadata of " + what + " within " + LIMIT_SECONDS + " s", e);
+            throw new KafkaException("cannot fetch the metadata of " + subject + " within " + TIMEOUT_SECONDS + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new KafkaException("interrupted while fetching the metadata of " + what, e);
+            throw new KafkaException("interrupted while fetching the metadata of " + subject, e);
         }
     }
 }

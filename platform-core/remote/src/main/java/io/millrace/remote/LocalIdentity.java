@@ -14,17 +14,17 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
 /** Determines the identity that this node advertises to the group. */
-final class OwnIdentity {
+final class LocalIdentity {
 
     private static final String FILE = "member.id";
     private static final String HTTPS = "https://";
     /** A property of the kernel's services. */
     private static final String HTTP_ADDRESS = "millrace.http.address";
 
-    private OwnIdentity() {}
+    private LocalIdentity() {}
 
     static Identity of(BundleContext context, NodeConfig config) {
-        String machine = machine();
+        String hostName = hostName();
         ServiceReference<PluginManager> kernel = context.getServiceReference(PluginManager.class);
         String http = kernel == null ? config.get("http.listen") : String.valueOf(kernel.getProperty(HTTP_ADDRESS));
         if (http.startsWith(HTTPS)) {
@@ -32,27 +32,27 @@ final class OwnIdentity {
             String listen = config.get("http.listen");
             http = listen.substring(0, listen.lastIndexOf(':')) + http.substring(http.lastIndexOf(':'));
         }
-        String told = config.get("rest.advertised.host.name");
+        String advertisedHost = config.get("rest.advertised.host.name");
         String host = http.substring(0, http.lastIndexOf(':')).replaceAll("[\\[\\]]", "");
-        if (!told.isEmpty() || host.isEmpty() || host.equals("0.0.0.0") || host.matches("[0:]+")) {
-            http = (told.isEmpty() ? machine : told) + http.substring(http.lastIndexOf(':'));
+        if (!advertisedHost.isEmpty() || host.isEmpty() || host.equals("0.0.0.0") || host.matches("[0:]+")) {
+            http = (advertisedHost.isEmpty() ? hostName : advertisedHost) + http.substring(http.lastIndexOf(':'));
         }
         if (!config.get("rest.advertised.port").isEmpty()) {
             http = http.substring(0, http.lastIndexOf(':') + 1) + config.get("rest.advertised.port");
         }
-        return new Identity("millrace-" + id(config.data().resolve(FILE)), http, machine);
+        return new Identity("millrace-" + loadOrCreateId(config.data().resolve(FILE)), http, hostName);
     }
 
-    private static String machine() {
+    private static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException unnamed) {
+        } catch (UnknownHostException e) {
             return "localhost";
         }
     }
 
     /** Only this process uses the data directory, so any other member with this id is a dead process. */
-    private static String id(Path file) {
+    private static String loadOrCreateId(Path file) {
         try {
             if (Files.exists(file)) {
                 return Files.readString(file).strip();

@@ -14,22 +14,22 @@ import org.slf4j.LoggerFactory;
  *
  * @param provided null if there is no hook
  */
-record Resting(Provided provided, AutoCloseable work) {
+record PausedConnectorHook(Provided provided, AutoCloseable handle) {
 
-    static final Resting NONE = new Resting(null, null);
+    static final PausedConnectorHook NONE = new PausedConnectorHook(null, null);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Resting.class);
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(PausedConnectorHook.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Starts the hook. Failures are only logged, because nothing depends on it. */
-    static Resting of(HostedConnector connector, Node node) throws InterruptedException {
+    static PausedConnectorHook start(HostedConnector connector, Node node) throws InterruptedException {
         try {
-            Optional<OwnMethods.Target> target = OwnMethods.find(connector, node);
+            Optional<ConnectorHooks.Target> target = ConnectorHooks.find(connector, node);
             if (target.isPresent()) {
                 Provided provided = target.get().entry().provided();
-                Optional<Object> work = OwnMethods.call("pause-hook-" + connector.name(), provided, LIMIT, "connectorRests", target.get().config());
-                if (work.isPresent() && work.get() instanceof AutoCloseable closeable) {
-                    return new Resting(provided, closeable);
+                Optional<Object> result = ConnectorHooks.call("pause-hook-" + connector.name(), provided, TIMEOUT, "connectorRests", target.get().config());
+                if (result.isPresent() && result.get() instanceof AutoCloseable closeable) {
+                    return new PausedConnectorHook(provided, closeable);
                 }
             }
         } catch (RuntimeException e) {
@@ -38,13 +38,13 @@ record Resting(Provided provided, AutoCloseable work) {
         return NONE;
     }
 
-    void end(String connector) throws InterruptedException {
-        if (work == null) {
+    void stop(String connector) throws InterruptedException {
+        if (handle == null) {
             return;
         }
         try {
-            Isolated.call("close-pause-hook-" + connector, provided.loader(), LIMIT, () -> {
-                work.close();
+            Isolated.call("close-pause-hook-" + connector, provided.loader(), TIMEOUT, () -> {
+                handle.close();
                 return null;
             });
         } catch (RuntimeException e) {

@@ -25,39 +25,39 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Creates missing internal topics and validates existing ones. */
-final class TopicMaker {
+final class InternalTopicCreator {
 
-    private static final int LIMIT_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
     private static final String POLICY = "cleanup.policy";
     private static final String COMPACT = "compact";
 
     private final Admin admin;
     private final InternalTopic topic;
 
-    private TopicMaker(Admin admin, InternalTopic topic) {
+    private InternalTopicCreator(Admin admin, InternalTopic topic) {
         this.admin = admin;
         this.topic = topic;
     }
 
     /** @return the topic's partition count */
-    static int make(Admin admin, InternalTopic topic) {
-        TopicMaker maker = new TopicMaker(admin, topic);
+    static int ensureExists(Admin admin, InternalTopic topic) {
+        InternalTopicCreator creator = new InternalTopicCreator(admin, topic);
         try {
             // Look first: a user without the CREATE permission may still use an existing topic.
-            int found = topic.isForeign() ? maker.find() : maker.findOwn();
-            return found > 0 ? found : maker.create();
+            int found = topic.isExternal() ? creator.find() : creator.findBuiltIn();
+            return found > 0 ? found : creator.create();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ConnectException("interrupted while creating " + topic, e);
         } catch (TimeoutException e) {
-            throw new ConnectException(topic + " was not created within " + LIMIT_SECONDS + " s; check the broker's health", e);
+            throw new ConnectException(topic + " was not created within " + TIMEOUT_SECONDS + " s; check the broker's health", e);
         }
     }
 
     private int create() throws InterruptedException, TimeoutException {
         try {
             get(admin.createTopics(List.of(new NewTopic(topic.name(), topic.partitions(), topic.replicas()).configs(Map.of(POLICY, COMPACT)))).all());
-            if (topic.isForeign()) {
+            if (topic.isExternal()) {
                 // Checks the ACLs. If the broker does not know the topic yet, readers and writers report them later.
                 find();
             }
@@ -65,11 +65,11 @@ final class TopicMaker {
         } catch (ExecutionException e) {
             switch (e.getCause()) {
                 case TopicExistsException _ -> {
-                    return topic.isForeign() ? foundNow() : topic.partitions();
+                    return topic.isExternal() ? findAfterRace() : topic.partitions();
                 }
-                case AuthorizationException _ -> throw lacks("CREATE");
-                case InvalidReplicationFactorException few when topic.isForeign() -> throw new UnfitTopicException(topic + " cannot be created with replication factor "
-                        + topic.replicas() + ": " + few.getMessage() + "; set " + topic.setting().replace(".topic", ".replication.factor")
+                case AuthorizationException _ -> throw missingPermission("CREATE");
+                case InvalidReplicationFactorException invalid when topic.isExternal() -> throw new UnsuitableTopicException(topic + " cannot be created with replication factor "
+                        + topic.replicas() + ": " + invalid.getMessage() + "; set " + topic.setting().replace(".topic", ".replication.factor")
                         + " to at most the number of brokers");
                 default -> throw new ConnectException(topic + " cannot be created: " + e.getCause(), e.getCause());
             }
@@ -77,15 +77,15 @@ final class TopicMaker {
     }
 
     /** @return how many partitions are used, or 0 if the topic has never existed */
-    private int findOwn() throws InterruptedException, TimeoutException {
+    private int findBuiltIn() throws InterruptedException, TimeoutException {
         Set<String> existing;
         try {
             existing = get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
         } catch (ExecutionException e) {
             throw new ConnectException(topic + " cannot be looked up: " + e.getCause(), e.getCause());
         }
-        if (InternalTopics.OWN.isLost(topic, existing)) {
-            throw new UnfitTopicException(topic + " has been deleted, including the connector state stored in it; restore the data directory, or continue without"
+        if (InternalTopics.BUILT_IN.isLost(topic, existing)) {
+            throw new UnsuitableTopicException(topic + " has been deleted, including the connector state stored in it; restore the data directory, or continue without"
                     + " that state: millrace topic create " + topic.name() + " --partitions 1 --set " + POLICY + "=" + COMPACT);
         }
         if (!existing.contains(topic.name())) {
@@ -93,13 +93,13 @@ final class TopicMaker {
         }
         String policy = policy();
         if (!policy.equals(COMPACT)) {
-            throw new UnfitTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state of connectors; set " + POLICY + "="
+            throw new UnsuitableTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state of connectors; set " + POLICY + "="
                     + COMPACT + " with kafka-configs or in the web console");
         }
         return topic.partitions();
     }
 
-    private int foundNow() throws InterruptedException, TimeoutException {
+    private int findAfterRace() throws InterruptedException, TimeoutException {
         int found = find();
         if (found == 0) {
             throw new ConnectException(topic + " is still being created");
@@ -113,35 +113,35 @@ final class TopicMaker {
         try {
             TopicDescription found = get(admin.describeTopics(List.of(topic.name()), new DescribeTopicsOptions().includeAuthorizedOperations(true))
                     .topicNameValues().get(topic.name()));
-            check(found.authorizedOperations());
+            checkPermissions(found.authorizedOperations());
             partitions = found.partitions().size();
         } catch (ExecutionException e) {
             switch (e.getCause()) {
                 case UnknownTopicOrPartitionException _ -> {
                     return 0;
                 }
-                case AuthorizationException _ -> throw lacks("DESCRIBE");
+                case AuthorizationException _ -> throw missingPermission("DESCRIBE");
                 default -> throw new ConnectException(topic + " cannot be described: " + e.getCause(), e.getCause());
             }
         }
         String policy = policy();
         if (!policy.equals(COMPACT)) {
-            throw new UnfitTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state stored in it; "
+            throw new UnsuitableTopicException(topic + " has " + POLICY + "=" + policy + ", so retention would delete the state stored in it; "
                     + "if this is the right topic, set " + POLICY + "=" + COMPACT + " with kafka-configs, otherwise configure another topic");
         }
         if (topic.partitions() == 1 && partitions > 1) {
-            throw new UnfitTopicException(topic + " has " + partitions + " partitions but must have exactly one, because its records are ordered; configure another topic");
+            throw new UnsuitableTopicException(topic + " has " + partitions + " partitions but must have exactly one, because its records are ordered; configure another topic");
         }
         return partitions;
     }
 
     /** @param allowed the authorized operations; null or without DESCRIBE if the cluster does not report them */
-    private void check(Set<AclOperation> allowed) {
+    private void checkPermissions(Set<AclOperation> allowed) {
         if (allowed != null && allowed.contains(AclOperation.DESCRIBE)) {
-            String missing = Stream.of(AclOperation.READ, AclOperation.WRITE).filter(right -> !allowed.contains(right)).map(AclOperation::name)
+            String missing = Stream.of(AclOperation.READ, AclOperation.WRITE).filter(operation -> !allowed.contains(operation)).map(AclOperation::name)
                     .collect(Collectors.joining(" and "));
             if (!missing.isEmpty()) {
-                throw lacks(missing);
+                throw missingPermission(missing);
             }
         }
     }
@@ -160,11 +160,11 @@ final class TopicMaker {
         }
     }
 
-    private UnfitTopicException lacks(String right) {
-        return new UnfitTopicException("this node's Kafka user lacks the permission " + right + " on " + topic + "; add it with kafka-acls");
+    private UnsuitableTopicException missingPermission(String operation) {
+        return new UnsuitableTopicException("this node's Kafka user lacks the permission " + operation + " on " + topic + "; add it with kafka-acls");
     }
 
     private static <T> T get(KafkaFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {
-        return future.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+        return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }
