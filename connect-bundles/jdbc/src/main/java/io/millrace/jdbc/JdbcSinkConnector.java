@@ -2,9 +2,9 @@ package io.millrace.jdbc;
 
 import io.millrace.jdbc.driver.Endpoint;
 import io.millrace.jdbc.sink.SinkConfig;
-import io.millrace.jdbc.sink.Targets;
-import io.millrace.jdbc.sink.Writing;
-import io.millrace.jdbc.source.Reason;
+import io.millrace.jdbc.sink.SinkConnections;
+import io.millrace.jdbc.sink.SinkPipeline;
+import io.millrace.jdbc.source.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -58,12 +58,12 @@ public final class JdbcSinkConnector extends SinkConnector {
         SinkConfig parsed = new SinkConfig(given);
         parsed.problems().forEach((option, problem) -> error(config, option, problem));
         Endpoint endpoint = parsed.endpoint();
-        try (Connection connection = Targets.connect(parsed)) {
+        try (Connection connection = SinkConnections.connect(parsed)) {
             if (!connection.isValid(5)) {
-                error(config, SinkConfig.URL, "the database at " + endpoint.address() + " does not respond");
+                error(config, SinkConfig.URL, "the database at " + endpoint.redactedUrl() + " does not respond");
             }
         } catch (SQLException e) {
-            error(config, SinkConfig.URL, "cannot connect to " + endpoint.address() + (endpoint.user().isEmpty() ? "" : " as " + endpoint.user()) + ": " + Reason.of(e));
+            error(config, SinkConfig.URL, "cannot connect to " + endpoint.redactedUrl() + (endpoint.user().isEmpty() ? "" : " as " + endpoint.user()) + ": " + SqlErrors.describe(e));
         }
         return config;
     }
@@ -74,14 +74,14 @@ public final class JdbcSinkConnector extends SinkConnector {
         if (!url.errorMessages().isEmpty()) {
             url.value(null);
         } else if (endpoint.hasSecret()) {
-            url.value(endpoint.address());
+            url.value(endpoint.redactedUrl());
         }
     }
 
     /** Whoever sets the offsets of the consumer group means them, whatever the database has. */
     @Override
     public boolean alterOffsets(Map<String, String> given, Map<TopicPartition, Long> offsets) {
-        Writing.reset(given, offsets.keySet());
+        SinkPipeline.reset(given, offsets.keySet());
         return true;
     }
 

@@ -1,7 +1,7 @@
 package io.millrace.jdbc;
 
 import io.millrace.jdbc.driver.DriverPlugins;
-import io.millrace.jdbc.sink.Writing;
+import io.millrace.jdbc.sink.SinkPipeline;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,13 +16,13 @@ import org.apache.kafka.connect.sink.SinkTask;
 /** Writes what it is given into the connector's tables. */
 public final class JdbcSinkTask extends SinkTask {
 
-    private Writing writing;
+    private SinkPipeline writing;
     private DriverPlugins drivers = DriverPlugins.NONE;
     private ToIntFunction<String> partitionCounts = this::assignedPartitions;
 
     @Override
     public void start(Map<String, String> properties) {
-        writing = new Writing(properties, context, Topics::id, drivers, partitionCounts);
+        writing = new SinkPipeline(properties, context, TopicIds::id, drivers, partitionCounts);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.millrace.jdbc;
 
-import io.millrace.jdbc.source.Reason;
+import io.millrace.jdbc.source.SqlErrors;
 import io.millrace.jdbc.source.SourceConfig;
 import io.millrace.jdbc.source.TableSearch;
 import java.sql.SQLException;
@@ -32,36 +32,36 @@ public final class JdbcSourceConnector extends SourceConnector {
     private SourceConfig config;
     private TableSearch search;
     /** The tables assigned to each task; null before the first assignment. */
-    private volatile List<String> divided;
-    private volatile int tasks = 1;
+    private volatile List<String> assignment;
+    private volatile int taskCount = 1;
 
     @Override
-    public void start(Map<String, String> given) {
-        properties = Map.copyOf(given);
-        config = new SourceConfig(given);
+    public void start(Map<String, String> settings) {
+        properties = Map.copyOf(settings);
+        config = new SourceConfig(settings);
         search = new TableSearch(config, new SourceConnections(config));
         if (!config.hasQuery()) {
-            Thread.ofPlatform().daemon().name("jdbc-tables-" + given.get("name")).start(this::watch);
+            Thread.ofPlatform().daemon().name("jdbc-tables-" + settings.get("name")).start(this::watch);
         }
     }
 
     /** Polls for created and dropped tables. */
     private void watch() {
-        boolean away = false;
+        boolean unreachable = false;
         try {
             while (!stopping.await(config.getLong("table.poll.interval.ms"), TimeUnit.MILLISECONDS)) {
                 try {
-                    List<String> found = search.find(tasks);
-                    if (divided != null && !found.equals(divided)) {
+                    List<String> found = search.find(taskCount);
+                    if (assignment != null && !found.equals(assignment)) {
                         LOG.info("connector {}: the tables have changed", properties.get("name"));
                         context().requestTaskReconfiguration();
                     }
-                    away = false;
+                    unreachable = false;
                 } catch (SQLException e) {
-                    if (!away) {
-                        LOG.warn("connector {}: cannot list the tables, will retry: {}", properties.get("name"), Reason.of(e));
+                    if (!unreachable) {
+                        LOG.warn("connector {}: cannot list the tables, will retry: {}", properties.get("name"), SqlErrors.describe(e));
                     }
-                    away = true;
+                    unreachable = true;
                 }
             }
         } catch (InterruptedException _) {
@@ -80,15 +80,15 @@ public final class JdbcSourceConnector extends SourceConnector {
         if (config.hasQuery()) {
             return List.of(properties);
         }
-        tasks = maxTasks;
+        taskCount = maxTasks;
         List<String> found;
         try {
             found = search.find(maxTasks);
         } catch (SQLException e) {
-            LOG.warn("connector {}: cannot list the tables, will retry: {}", properties.get("name"), Reason.of(e));
+            LOG.warn("connector {}: cannot list the tables, will retry: {}", properties.get("name"), SqlErrors.describe(e));
             found = List.of();
         }
-        divided = found;
+        assignment = found;
         List<Map<String, String>> configs = new ArrayList<>();
         for (String tables : found.isEmpty() ? List.of("") : found) {
             Map<String, String> task = new HashMap<>(properties);
@@ -111,35 +111,35 @@ public final class JdbcSourceConnector extends SourceConnector {
 
     /** Validates each setting, their combination, and that the database has the tables and columns they name. */
     @Override
-    public Config validate(Map<String, String> given) {
-        Config config = super.validate(given);
+    public Config validate(Map<String, String> settings) {
+        Config config = super.validate(settings);
         SourceConnections connections = null;
         if (!hasErrors(config)) {
-            SourceConfig parsed = new SourceConfig(given);
+            SourceConfig parsed = new SourceConfig(settings);
             connections = new SourceConnections(parsed);
             try {
-                connections.address();
-                parsed.problems().forEach((option, problem) -> error(config, option, problem));
+                connections.redactedUrl();
+                parsed.problems().forEach((setting, problem) -> error(config, setting, problem));
             } catch (ConfigException e) {
                 error(config, SourceConfig.URL, e.getMessage());
             }
             if (!hasErrors(config)) {
-                ask(config, parsed, connections);
+                validateAgainstDatabase(config, parsed, connections);
             }
         }
-        hideSecrets(config, given.get(SourceConfig.URL), connections);
+        hideSecrets(config, settings.get(SourceConfig.URL), connections);
         return config;
     }
 
-    private static void ask(Config config, SourceConfig parsed, SourceConnections connections) {
+    private static void validateAgainstDatabase(Config config, SourceConfig parsed, SourceConnections connections) {
         try {
-            new TableSearch(parsed, connections).problems().forEach((option, problem) -> error(config, option, problem));
+            new TableSearch(parsed, connections).problems().forEach((setting, problem) -> error(config, setting, problem));
         } catch (SQLException e) {
             String login = connections.user().isEmpty() ? "" : " as " + connections.user();
             // Class 28 of SQLSTATE: invalid authorization.
-            boolean refused = e.getSQLState() != null && e.getSQLState().startsWith("28");
-            error(config, SourceConfig.URL, "cannot read from " + connections.address() + login + ": " + Reason.of(e)
-                    + (refused ? "; correct connection.user or connection.password" : ""));
+            boolean authFailed = e.getSQLState() != null && e.getSQLState().startsWith("28");
+            error(config, SourceConfig.URL, "cannot read from " + connections.redactedUrl() + login + ": " + SqlErrors.describe(e)
+                    + (authFailed ? "; correct connection.user or connection.password" : ""));
         }
     }
 
@@ -150,8 +150,8 @@ public final class JdbcSourceConnector extends SourceConnector {
     /** The validation response echoes every value, and the connection URL may contain a password. */
     private static void hideSecrets(Config config, String url, SourceConnections connections) {
         if (url != null && (url.indexOf('@') >= 0 || url.toLowerCase(Locale.ROOT).contains("password"))) {
-            String shown = connections == null || hasErrors(config) ? null : connections.address();
-            config.configValues().stream().filter(value -> value.name().equals(SourceConfig.URL)).forEach(value -> value.value(shown));
+            String redacted = connections == null || hasErrors(config) ? null : connections.redactedUrl();
+            config.configValues().stream().filter(value -> value.name().equals(SourceConfig.URL)).forEach(value -> value.value(redacted));
         }
     }
 
@@ -161,13 +161,13 @@ public final class JdbcSourceConnector extends SourceConnector {
 
     /** Exactly-once needs a storable row position. In {@code bulk} mode a table without a primary key starts over. */
     @Override
-    public ExactlyOnceSupport exactlyOnceSupport(Map<String, String> given) {
-        return "bulk".equalsIgnoreCase(given.get("mode")) ? ExactlyOnceSupport.UNSUPPORTED : ExactlyOnceSupport.SUPPORTED;
+    public ExactlyOnceSupport exactlyOnceSupport(Map<String, String> settings) {
+        return "bulk".equalsIgnoreCase(settings.get("mode")) ? ExactlyOnceSupport.UNSUPPORTED : ExactlyOnceSupport.SUPPORTED;
     }
 
     /** Each poll returns a whole page, after which the runtime may commit a transaction. */
     @Override
-    public ConnectorTransactionBoundaries canDefineTransactionBoundaries(Map<String, String> given) {
+    public ConnectorTransactionBoundaries canDefineTransactionBoundaries(Map<String, String> settings) {
         return ConnectorTransactionBoundaries.UNSUPPORTED;
     }
 

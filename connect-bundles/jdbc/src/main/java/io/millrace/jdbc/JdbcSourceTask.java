@@ -1,7 +1,7 @@
 package io.millrace.jdbc;
 
 import io.millrace.jdbc.driver.DriverPlugins;
-import io.millrace.jdbc.source.Reading;
+import io.millrace.jdbc.source.TablePoller;
 import io.millrace.jdbc.source.SourceConfig;
 import java.util.List;
 import java.util.Map;
@@ -13,24 +13,24 @@ import org.apache.kafka.connect.source.SourceTask;
 /** Reads some of the connector's tables. Each poll returns a page of one table, committed with its last position. */
 public final class JdbcSourceTask extends SourceTask {
 
-    private Reading reading;
+    private TablePoller poller;
     private DriverPlugins drivers = DriverPlugins.NONE;
 
     @Override
     public void start(Map<String, String> properties) {
-        reading = new Reading(properties, new SourceConnections(new SourceConfig(properties), drivers), context.offsetStorageReader()::offset);
+        poller = new TablePoller(properties, new SourceConnections(new SourceConfig(properties), drivers), context.offsetStorageReader()::offset);
     }
 
     @Override
     public List<SourceRecord> poll() throws InterruptedException {
-        return reading.poll();
+        return poller.poll();
     }
 
     @Override
     public void stop() {
-        if (reading != null) {
+        if (poller != null) {
             try {
-                reading.stop();
+                poller.stop();
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }

@@ -33,8 +33,8 @@ final class SourceConnections implements Connections {
     }
 
     @Override
-    public String address() {
-        return endpoint.address();
+    public String redactedUrl() {
+        return endpoint.redactedUrl();
     }
 
     String user() {
@@ -43,7 +43,7 @@ final class SourceConnections implements Connections {
 
     @Override
     public Connection open() throws SQLException {
-        boolean mysql = endpoint.isOf("mysql", "mariadb");
+        boolean mysql = endpoint.hasSubprotocol("mysql", "mariadb");
         Connection connection = endpoint.connect(endpoint.isPostgres() ? PostgresSession.PROPERTIES : mysql ? MYSQL : Map.of(), drivers);
         try {
             if (endpoint.isPostgres()) {

@@ -21,7 +21,7 @@ final class EveryType {
             LEFT JOIN pg_class row ON row.oid = coalesce(e.typrelid, t.typrelid)
             WHERE coalesce(e.typtype, t.typtype) <> 'p' AND t.typisdefined AND (row.oid IS NULL OR row.relkind = 'c') ORDER BY t.oid""";
 
-    private static final int CHANGED_LATER = 1_000;
+    private static final int COPIED_ID_OFFSET = 1_000;
 
     private final SinkFixture database;
     private final List<String> types = new ArrayList<>();
@@ -55,7 +55,7 @@ final class EveryType {
 
     /** Adds all rows once more. */
     void copyRows() throws SQLException {
-        database.execute("INSERT INTO source SELECT id + " + CHANGED_LATER + columns(types, ", c%d") + " FROM source ORDER BY id");
+        database.execute("INSERT INTO source SELECT id + " + COPIED_ID_OFFSET + columns(types, ", c%d") + " FROM source ORDER BY id");
     }
 
     /** Keeps only the first row, which has a value of each type, and makes all columns NOT NULL. */
@@ -126,7 +126,7 @@ final class EveryType {
                     String sent = rows.getString(2 + 2 * i);
                     String written = rows.getString(3 + 2 * i);
                     if (!Objects.equals(sent, written)) {
-                        differences.add(types.get(i) + (rows.getInt(1) < CHANGED_LATER ? " from the snapshot: " : " from the WAL: ") + sent + " became " + written);
+                        differences.add(types.get(i) + (rows.getInt(1) < COPIED_ID_OFFSET ? " from the snapshot: " : " from the WAL: ") + sent + " became " + written);
                     }
                 }
             }

@@ -20,7 +20,7 @@ class JdbcSourceIT {
 
     @ParameterizedTest
     @CsvSource({"incrementing, true", "incrementing, false", "timestamp, true", "timestamp, false", "timestamp+incrementing, true", "timestamp+incrementing, false"})
-    void aTableIsGoneOnWithWhereItWasLeft(String mode, boolean key) throws Exception {
+    void readingResumesFromTheStoredOffset(String mode, boolean key) throws Exception {
         // Many rows with the same timestamp, as a single statement produces them.
         database.execute("CREATE TABLE orders (id int NOT NULL" + (key ? " PRIMARY KEY" : "") + ", at timestamptz NOT NULL)",
                 "INSERT INTO orders SELECT id, '2026-01-01'::timestamptz + id / 25 * interval '1 s' FROM generate_series(1, 100) id");
@@ -32,7 +32,7 @@ class JdbcSourceIT {
     }
 
     @Test
-    void aChangedRowComesAgainWithItsNewTime() throws Exception {
+    void anUpdatedRowIsReadAgainWithItsNewTimestamp() throws Exception {
         database.execute("CREATE TABLE orders (id serial PRIMARY KEY, state text, created timestamp NOT NULL DEFAULT now(), changed timestamp)",
                 "CREATE INDEX ON orders ((coalesce(changed, created)))", "INSERT INTO orders (state) VALUES ('new'), ('new')");
         try (SourceFixture source = new SourceFixture(database, "mode", "timestamp", "timestamp.column.name", "changed,created")) {
@@ -46,7 +46,7 @@ class JdbcSourceIT {
 
     @ParameterizedTest
     @CsvSource({"true", "false"})
-    void allRowsComeAgainAndAgain(boolean key) throws Exception {
+    void bulkModeRereadsAllRows(boolean key) throws Exception {
         database.execute("CREATE TABLE rates (name text" + (key ? " PRIMARY KEY" : "") + ")", "INSERT INTO rates SELECT n FROM generate_series(1, 5) n");
         try (SourceFixture source = new SourceFixture(database, "mode", "bulk", "batch.max.rows", "2")) {
             assertThat(source.values(10, "name")).containsExactly("1", "2", "3", "4", "5", "1", "2", "3", "4", "5");
@@ -54,7 +54,7 @@ class JdbcSourceIT {
     }
 
     @Test
-    void aQueryMayJoinAndChoose() throws Exception {
+    void aQueryMayJoinAndFilter() throws Exception {
         database.execute("CREATE TABLE customers (id int PRIMARY KEY, name text)", "CREATE TABLE orders (id serial PRIMARY KEY, customer int, open boolean)",
                 "INSERT INTO customers VALUES (1, 'Ada')", "INSERT INTO orders (customer, open) VALUES (1, true), (1, false), (1, true)");
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "incrementing.column.name", "id", "topic.prefix", "open-orders",
@@ -68,7 +68,7 @@ class JdbcSourceIT {
     @Test
     void tablesAreDividedAndNewOnesAreFound() throws Exception {
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "table.include.list", "public[.]shop_.*", "topic.prefix", "db-")) {
-            assertThat(source.awaitRefusal()).contains("no readable table exists yet").contains("table.include.list=public[.]shop_.*");
+            assertThat(source.awaitError()).contains("no readable table exists yet").contains("table.include.list=public[.]shop_.*");
             for (String table : List.of("shop_a", "shop_b", "shop_c", "other")) {
                 database.execute("CREATE TABLE " + table + " (id serial PRIMARY KEY)", "INSERT INTO " + table + " DEFAULT VALUES");
             }
@@ -78,7 +78,7 @@ class JdbcSourceIT {
     }
 
     @Test
-    void aColumnThatIsAddedComesWithTheNextRow() throws Exception {
+    void anAddedColumnAppearsInTheNextRow() throws Exception {
         database.execute("CREATE TABLE orders (id serial PRIMARY KEY)", "INSERT INTO orders DEFAULT VALUES");
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing")) {
             source.records(1);
@@ -88,19 +88,19 @@ class JdbcSourceIT {
     }
 
     @Test
-    void aServerThatEndsTheConnectionIsAskedAgain() throws Exception {
+    void theSourceReconnectsAfterTheServerClosesTheConnection() throws Exception {
         database.execute("CREATE TABLE orders (id serial PRIMARY KEY)", "INSERT INTO orders DEFAULT VALUES");
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing")) {
             source.records(1);
             database.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'millrace-jdbc-source' AND datname = current_database()");
             database.execute("INSERT INTO orders DEFAULT VALUES");
             assertThat(source.values(1, "id")).containsExactly(2);
-            assertThat(source.refusals()).anyMatch(refusal -> refusal.contains("public.orders") && refusal.contains("cannot be read, will retry"));
+            assertThat(source.errors()).anyMatch(error -> error.contains("public.orders") && error.contains("cannot be read, will retry"));
         }
     }
 
     @Test
-    void whatStandsInTheFirstOffsetsIsWhereItBegins() throws SQLException, InterruptedException {
+    void readingStartsAfterTheConfiguredInitialValue() throws SQLException, InterruptedException {
         database.execute("CREATE TABLE orders (id serial PRIMARY KEY, at timestamp NOT NULL)",
                 "INSERT INTO orders (at) SELECT '2026-01-01'::timestamp + n * interval '1 day' FROM generate_series(1, 4) n");
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "incrementing.initial", "2")) {
@@ -122,7 +122,7 @@ class JdbcSourceIT {
 
     /** The position is kept when its column is widened. */
     @Test
-    void aColumnThatGetsAnotherTypeIsGoneOnWith() throws Exception {
+    void readingContinuesAfterTheKeyColumnChangesType() throws Exception {
         database.execute("CREATE TABLE orders (id int PRIMARY KEY)", "INSERT INTO orders VALUES (1)");
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing")) {
             source.records(1);
@@ -132,11 +132,11 @@ class JdbcSourceIT {
     }
 
     @Test
-    void largeRowsComeInSmallerPages() throws Exception {
+    void largeRowsAreReadInSmallerPages() throws Exception {
         database.execute("CREATE TABLE documents (id serial PRIMARY KEY, text text)", "INSERT INTO documents (text) SELECT repeat('x', 1000000) FROM generate_series(1, 40)");
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing")) {
             source.records(40);
-            assertThat(source.mostRecords()).isLessThan(15);
+            assertThat(source.maxPollSize()).isLessThan(15);
         }
     }
 }

@@ -39,7 +39,7 @@ class OtherDatabasesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"incrementing", "timestamp", "timestamp+incrementing", "bulk"})
-    void rowsComeOnceAndThenThoseThatAreNew(String mode) throws Exception {
+    void existingRowsAreReadOnceAndThenNewOnes(String mode) throws Exception {
         execute("CREATE TABLE orders (id int PRIMARY KEY, at timestamp(6) NOT NULL)",
                 "INSERT INTO orders SELECT x, timestamp '2026-01-01 00:00:00' + (x / 25) * interval '1' second FROM system_range(1, 100)");
         try (SourceFixture source = new SourceFixture(DATABASE, "mode", mode, "timestamp.column.name", "at", "batch.max.rows", "10", "commit.delay.interval.ms", "0")) {
@@ -65,7 +65,7 @@ class OtherDatabasesTest {
 
     /** The ids have gaps of all sizes, so that some ranges are empty, some too small and some too large. */
     @Test
-    void aLargeTableComesInOrderThoughItsRangesAreReadSideBySide() throws Exception {
+    void parallelRangeReadsPreserveTheOrder() throws Exception {
         execute("CREATE TABLE orders (id bigint PRIMARY KEY, at timestamp(6) NOT NULL)",
                 "INSERT INTO orders SELECT CASE WHEN x < 700 THEN x WHEN x < 1400 THEN x * 1000 ELSE 1000000000000 + x * (x / 100) END, timestamp '2026-01-01 00:00:00' "
                         + "FROM system_range(1, 3000)");
@@ -84,7 +84,7 @@ class OtherDatabasesTest {
     }
 
     @Test
-    void columnsHaveTheFormsOfTheCapture() throws Exception {
+    void columnsAreMappedLikeInTheCdcConnector() throws Exception {
         execute("CREATE TABLE samples (id bigint PRIMARY KEY, yes boolean, price decimal(10, 2), ratio double precision, name varchar(20), raw varbinary(10), on_day date, "
                 + "clock time(6), at timestamp(6), zoned timestamp(6) with time zone, code uuid)",
                 "INSERT INTO samples VALUES (1, true, 12.5, 0.25, 'ü', X'01ff', date '2026-03-01', time '10:11:12.5', timestamp '2026-03-01 10:11:12.123456', "
@@ -96,13 +96,13 @@ class OtherDatabasesTest {
             assertThat(row.schema().fields().stream().map(field -> row.get(field) instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : row.get(field))).containsExactly(
                     1L, true, new BigDecimal("12.50"), 0.25, "ü", ByteBuffer.wrap(new byte[] {1, -1}), (int) LocalDate.parse("2026-03-01").toEpochDay(),
                     36_672_500_000L, 1_772_359_872_123_456L, "2026-03-01T08:11:12Z", "0b1de8a3-6f53-4d0b-8a58-1c3a6f5b0c11");
-            Struct nothing = (Struct) records.getLast().value();
-            assertThat(nothing.schema().fields().stream().skip(1).map(nothing::get)).containsOnlyNulls();
+            Struct nullRow = (Struct) records.getLast().value();
+            assertThat(nullRow.schema().fields().stream().skip(1).map(nullRow::get)).containsOnlyNulls();
         }
     }
 
     @Test
-    void rowsOfOneTimeArePagedByABinaryKey() throws Exception {
+    void rowsWithEqualTimestampsArePagedByABinaryKey() throws Exception {
         execute("CREATE TABLE orders (id binary(16) PRIMARY KEY, n bigint NOT NULL, at timestamp(6) with time zone NOT NULL)",
                 "INSERT INTO orders SELECT hash('MD5', cast(x AS varchar)), x, timestamp with time zone '2026-01-01 00:00:00+02:00' FROM system_range(1, 60)");
         try (SourceFixture source = new SourceFixture(DATABASE, "mode", "timestamp", "timestamp.column.name", "at", "batch.max.rows", "10", "commit.delay.interval.ms", "0")) {

@@ -53,7 +53,7 @@ class OtherTargetsTest {
     private static final String[] BY_KEY = {"insert.mode", "upsert", "pk.mode", "record_key", "delete.enabled", "true", "auto.create", "true", "auto.evolve", "true"};
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final String address;
     private final List<JdbcSinkTask> tasks = new ArrayList<>();
@@ -77,7 +77,7 @@ class OtherTargetsTest {
     }
 
     @Test
-    void aTableIsMadeWidenedChangedAndEmptied() throws SQLException {
+    void aTableIsCreatedAndEvolvedAndItsRowsUpdatedAndDeleted() throws SQLException {
         JdbcSinkTask task = task(BY_KEY);
         task.put(List.of(record(1, fields("name", "Ada", "price", 1.5)), record(2, fields("name", "Ken", "price", 2.5))));
         task.put(List.of(record(1, fields("name", "Ada L", "city", "London")), record(3, fields("name", "x")), record(3, null), record(2, null), record(4, fields("price", 4.5))));
@@ -85,7 +85,7 @@ class OtherTargetsTest {
     }
 
     @Test
-    void valuesWithSchemasComeIntoColumnsOfTheirKind() throws SQLException {
+    void valuesWithSchemasGetMatchingColumnTypes() throws SQLException {
         Schema schema = SchemaBuilder.struct().field("id", Schema.INT64_SCHEMA).field("small", Schema.INT16_SCHEMA).field("yes", Schema.BOOLEAN_SCHEMA)
                 .field("ratio", Schema.FLOAT64_SCHEMA).field("price", Decimal.builder(2).parameter("connect.decimal.precision", "10").build())
                 .field("raw", Schema.BYTES_SCHEMA).field("born", SchemaBuilder.int32().name("io.debezium.time.Date").build())
@@ -102,7 +102,7 @@ class OtherTargetsTest {
     }
 
     @Test
-    void whatDoesNotFitIsReportedAndTheOthersAreWritten() throws SQLException {
+    void invalidRecordsAreReportedAndTheOthersAreWritten() throws SQLException {
         execute("CREATE TABLE orders (id bigint PRIMARY KEY, many int NOT NULL)");
         List<SinkRecord> batch = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -114,7 +114,7 @@ class OtherTargetsTest {
     }
 
     @Test
-    void recordsThatComeAgainAreWrittenOnce() throws SQLException {
+    void redeliveredRecordsAreWrittenOnce() throws SQLException {
         List<SinkRecord> batch = List.of(record(1, fields("name", "a")), record(2, fields("name", "b")));
         task("name", "same", "auto.create", "true").put(batch);
         task("name", "same").put(List.of(batch.get(1), record(3, fields("name", "c"))));
@@ -124,7 +124,7 @@ class OtherTargetsTest {
     }
 
     @Test
-    void largeBatchesAreThereAfterACommit() throws SQLException {
+    void largeBatchesAreVisibleAfterACommit() throws SQLException {
         JdbcSinkTask task = task("auto.create", "true");
         for (int batch = 0; batch < 9; batch++) {
             List<SinkRecord> records = new ArrayList<>();
@@ -138,7 +138,7 @@ class OtherTargetsTest {
     }
 
     @Test
-    void smallBatchesBehindALargeOneAreThereWithTheSecondOfThem() throws SQLException {
+    void theSecondSmallBatchAfterALargeOneDrainsThePipeline() throws SQLException {
         JdbcSinkTask task = task("auto.create", "true");
         int next = 0;
         for (int size : new int[] {2_000, 7, 2_000, 3, 1}) {
@@ -150,7 +150,7 @@ class OtherTargetsTest {
 
     /** The database rejects the record while the next batch is already being converted. */
     @Test
-    void aRecordThatIsRefusedAmongManyIsReportedAndTheOthersAreWritten() throws SQLException {
+    void aRejectedRecordInALargeBatchIsReportedAndTheOthersAreWritten() throws SQLException {
         execute("CREATE TABLE orders (id bigint PRIMARY KEY, name varchar(20))");
         JdbcSinkTask task = tolerantTask();
         for (int batch = 0; batch < 3; batch++) {
@@ -167,7 +167,7 @@ class OtherTargetsTest {
     }
 
     @Test
-    void whatIsNotWrittenIsNotCommitted() throws SQLException {
+    void offsetsOfUnwrittenRecordsAreNotCommitted() throws SQLException {
         execute("CREATE TABLE orders (id bigint PRIMARY KEY)");
         JdbcSinkTask task = task();
         List<SinkRecord> records = new ArrayList<>();
@@ -182,7 +182,7 @@ class OtherTargetsTest {
 
     @ParameterizedTest
     @CsvSource({"upsert", "insert", "update"})
-    void aTableWithoutAKeyOrARowIsSaidSo(String mode) throws SQLException {
+    void onlyUpsertRejectsATableWithoutAKey(String mode) throws SQLException {
         execute("CREATE TABLE orders (id bigint, name varchar(20))");
         JdbcSinkTask task = task("insert.mode", mode, "pk.mode", "record_key");
         if (mode.equals("upsert")) {
@@ -197,21 +197,21 @@ class OtherTargetsTest {
         return new SinkRecord("orders", 0, null, id == null ? null : Map.of("id", id), null, value, offset++);
     }
 
-    private JdbcSinkTask task(String... options) {
-        return start(null, options);
+    private JdbcSinkTask task(String... settings) {
+        return start(null, settings);
     }
 
-    private JdbcSinkTask tolerantTask(String... options) {
+    private JdbcSinkTask tolerantTask(String... settings) {
         return start((record, error) -> {
             problems.add(error.getMessage());
             return CompletableFuture.completedFuture(null);
-        }, options);
+        }, settings);
     }
 
-    private JdbcSinkTask start(ErrantRecordReporter reporter, String... options) {
+    private JdbcSinkTask start(ErrantRecordReporter reporter, String... settings) {
         Map<String, String> properties = new HashMap<>(Map.of("name", UUID.randomUUID().toString(), "connection.url", url()));
-        for (int i = 0; i < options.length; i += 2) {
-            properties.put(options[i], options[i + 1]);
+        for (int i = 0; i < settings.length; i += 2) {
+            properties.put(settings[i], settings[i + 1]);
         }
         JdbcSinkTask task = new JdbcSinkTask();
         task.initialize((SinkTaskContext) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {SinkTaskContext.class},
@@ -222,7 +222,7 @@ class OtherTargetsTest {
     }
 
     private String url() {
-        return address.replace("FOLDER", folder.toString());
+        return address.replace("FOLDER", directory.toString());
     }
 
     private Connection connect() throws SQLException {

@@ -18,15 +18,15 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 /** Runs a JDBC source in place of the Connect runtime, and can restart its tasks from their last offsets. */
 final class SourceFixture implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Map<String, String> properties;
     private final Map<Map<String, ?>, Map<String, ?>> offsets = new HashMap<>();
     private final List<JdbcSourceTask> tasks = new ArrayList<>();
-    private final List<String> refusals = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
     private JdbcSourceConnector connector;
     private volatile boolean reconfigured;
-    private int mostRecords;
+    private int maxPollSize;
 
     /** @param more additional settings, as alternating names and values */
     SourceFixture(SinkFixture database, String... more) {
@@ -72,13 +72,13 @@ final class SourceFixture implements AutoCloseable {
     }
 
     /** Returns the messages of the retriable errors that polls threw. */
-    List<String> refusals() {
-        return refusals;
+    List<String> errors() {
+        return errors;
     }
 
     /** Returns the size of the largest poll. */
-    int mostRecords() {
-        return mostRecords;
+    int maxPollSize() {
+        return maxPollSize;
     }
 
     /** One poll of each task. */
@@ -94,11 +94,11 @@ final class SourceFixture implements AutoCloseable {
             try {
                 List<SourceRecord> polled = task.poll();
                 if (polled != null) {
-                    mostRecords = Math.max(mostRecords, polled.size());
+                    maxPollSize = Math.max(maxPollSize, polled.size());
                     records.addAll(polled);
                 }
             } catch (RetriableException e) {
-                refusals.add(e.getMessage());
+                errors.add(e.getMessage());
             }
         }
         records.stream().filter(record -> record.sourceOffset() != null).forEach(record -> offsets.put(record.sourcePartition(), record.sourceOffset()));
@@ -134,9 +134,9 @@ final class SourceFixture implements AutoCloseable {
     }
 
     /** Polls until a poll returns no records and has failed, and returns the first error message. */
-    String awaitRefusal() throws InterruptedException {
-        await("a retriable error", () -> poll().isEmpty() && !refusals.isEmpty());
-        return refusals.getFirst();
+    String awaitError() throws InterruptedException {
+        await("a retriable error", () -> poll().isEmpty() && !errors.isEmpty());
+        return errors.getFirst();
     }
 
     private interface Attempt {
@@ -144,10 +144,10 @@ final class SourceFixture implements AutoCloseable {
         boolean succeeds() throws InterruptedException;
     }
 
-    private void await(String what, Attempt attempt) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+    private void await(String description, Attempt attempt) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!attempt.succeeds()) {
-            assertThat(System.nanoTime()).as("%s within %s; errors: %s", what, PATIENCE, refusals).isLessThan(end);
+            assertThat(System.nanoTime()).as("%s within %s; errors: %s", description, TIMEOUT, errors).isLessThan(deadline);
         }
     }
 

@@ -31,11 +31,11 @@ class SourceOrderIT {
     @ValueSource(strings = {"incrementing", "timestamp", "timestamp+incrementing"})
     void aRowThatIsCommittedAfterALaterOneIsNotMissed(String mode) throws Exception {
         try (SourceFixture source = new SourceFixture(database, "mode", mode, "timestamp.column.name", "at"); Connection slow = begin(); Connection other = begin()) {
-            run(slow, settled("first"));
-            database.execute(settled("second"));
-            assertThat(seen(source)).isEmpty();
+            run(slow, insertBackdated("first"));
+            database.execute(insertBackdated("second"));
+            assertThat(pollRepeatedly(source)).isEmpty();
             // A transaction that starts later is not waited for.
-            run(other, settled("open"));
+            run(other, insertBackdated("open"));
             slow.commit();
             assertThat(source.values(2, "what")).containsExactly("first", "second");
             other.commit();
@@ -45,12 +45,12 @@ class SourceOrderIT {
 
     /** Compares with the usual approach, which queries for rows after the highest id seen. */
     @Test
-    void aLongTransactionLosesARowForWhoRemembersTheHighestOnly() throws Exception {
+    void aNaivePollerLosesTheRowOfALongTransaction() throws Exception {
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing"); Connection slow = begin()) {
             run(slow, "INSERT INTO orders (what) VALUES ('first')");
             database.execute("INSERT INTO orders (what) VALUES ('second')");
             assertThat(database.rows("SELECT id, what FROM orders WHERE id > 0")).containsExactly("2|second");
-            assertThat(seen(source)).isEmpty();
+            assertThat(pollRepeatedly(source)).isEmpty();
             slow.commit();
             assertThat(database.rows("SELECT id, what FROM orders WHERE id > 2")).isEmpty();
             assertThat(source.values(2, "what")).containsExactly("first", "second");
@@ -59,27 +59,27 @@ class SourceOrderIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"incrementing", "timestamp"})
-    void aLoginThatMayOnlyReadSeesWhoIsWriting(String mode) throws Exception {
+    void aReadOnlyUserSeesOpenWriters(String mode) throws Exception {
         String login = database.createLogin();
         database.execute("GRANT SELECT ON orders TO " + login);
         try (SourceFixture source = new SourceFixture(database, "mode", mode, "timestamp.column.name", "at", "connection.user", login); Connection slow = begin()) {
             run(slow, "INSERT INTO orders (what) VALUES ('first')");
             database.execute("INSERT INTO orders (what) VALUES ('second')");
-            assertThat(seen(source)).isEmpty();
+            assertThat(pollRepeatedly(source)).isEmpty();
             slow.commit();
             assertThat(source.values(2, "what")).containsExactly("first", "second");
         }
     }
 
     @Test
-    void aNumberThatIsTakenBeforeTheTableIsTouchedIsNotMissed() throws Exception {
+    void aSequenceValueTakenBeforeTheInsertIsNotMissed() throws Exception {
         database.execute("CREATE SEQUENCE of_an_application");
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing"); Connection slow = begin()) {
             for (String sequence : List.of("orders_id_seq", "of_an_application")) {
                 database.execute("TRUNCATE orders");
                 run(slow, "CREATE TEMP TABLE taken AS SELECT nextval('" + sequence + "') + 100 id");
                 database.execute("INSERT INTO orders SELECT nextval('" + sequence + "') + 100, now(), 'second'");
-                assertThat(seen(source)).as(sequence).isEmpty();
+                assertThat(pollRepeatedly(source)).as(sequence).isEmpty();
                 run(slow, "INSERT INTO orders SELECT id, now(), 'first' FROM taken", "DROP TABLE taken");
                 slow.commit();
                 assertThat(source.values(2, "what")).as(sequence).containsExactly("first", "second");
@@ -89,11 +89,11 @@ class SourceOrderIT {
     }
 
     @Test
-    void aTimeOfATransactionThatReadForLongIsNotMissed() throws Exception {
+    void aRowOfATransactionThatWritesLateIsNotMissed() throws Exception {
         try (SourceFixture source = new SourceFixture(database, "mode", "timestamp", "timestamp.column.name", "at"); Connection slow = begin()) {
             run(slow, "SELECT 1");
             database.execute("INSERT INTO orders (what) VALUES ('second')");
-            assertThat(seen(source)).isEmpty();
+            assertThat(pollRepeatedly(source)).isEmpty();
             run(slow, "INSERT INTO orders (what) VALUES ('first')");
             slow.commit();
             assertThat(source.values(2, "what")).containsExactly("first", "second");
@@ -101,7 +101,7 @@ class SourceOrderIT {
     }
 
     @Test
-    void whoOnlyReadsIsNotWaitedForWithNumbers() throws Exception {
+    void incrementingModeDoesNotWaitForReaders() throws Exception {
         database.execute("CREATE TABLE others (id serial PRIMARY KEY)");
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "table.whitelist", "orders"); Connection reader = begin()) {
             run(reader, "SELECT * FROM orders", "INSERT INTO others DEFAULT VALUES");
@@ -111,7 +111,7 @@ class SourceOrderIT {
     }
 
     @Test
-    void partitionsAndViewsAreWatchedThroughWhateverTheyAreWrittenBy() throws Exception {
+    void writersAreDetectedThroughPartitionsAndViews() throws Exception {
         database.execute("CREATE TABLE parts (id bigserial, kind int, what text) PARTITION BY LIST (kind)", "CREATE TABLE part_1 PARTITION OF parts FOR VALUES IN (1)",
                 "CREATE VIEW seen AS SELECT id, what FROM parts");
         for (String[] pair : new String[][] {{"part_1", "parts"}, {"parts", "part_1"}}) {
@@ -119,7 +119,7 @@ class SourceOrderIT {
                     "topic.prefix", "seen", "incrementing.initial", database.rows("SELECT coalesce(max(id), 0) FROM parts").getFirst()); Connection slow = begin()) {
                 run(slow, "INSERT INTO " + pair[0] + " (kind, what) VALUES (1, 'first')");
                 database.execute("INSERT INTO " + pair[1] + " (kind, what) VALUES (1, 'second')");
-                assertThat(seen(source)).isEmpty();
+                assertThat(pollRepeatedly(source)).isEmpty();
                 slow.commit();
                 assertThat(source.values(2, "what")).containsExactly("first", "second");
             }
@@ -127,7 +127,7 @@ class SourceOrderIT {
     }
 
     /** Inserts a row with a past timestamp, so that the source checks for open writers immediately. */
-    private static String settled(String what) {
+    private static String insertBackdated(String what) {
         return "INSERT INTO orders (at, what) VALUES (now() - interval '1 minute', '" + what + "')";
     }
 
@@ -146,7 +146,7 @@ class SourceOrderIT {
     }
 
     /** Returns the records from enough polls for any readable row to appear. */
-    private static List<SourceRecord> seen(SourceFixture source) throws InterruptedException {
+    private static List<SourceRecord> pollRepeatedly(SourceFixture source) throws InterruptedException {
         List<SourceRecord> seen = new ArrayList<>();
         for (int i = 0; i < ENOUGH_POLLS; i++) {
             seen.addAll(source.poll());

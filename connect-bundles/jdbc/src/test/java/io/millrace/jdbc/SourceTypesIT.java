@@ -33,7 +33,7 @@ class SourceTypesIT {
     private final SinkFixture database = new SinkFixture();
 
     @Test
-    void everyTypeComesAsFromTheCapture() throws Exception {
+    void everyTypeMatchesTheCdcConnector() throws Exception {
         EveryType table = EveryType.create(database);
         List<SourceRecord> captured;
         try (CaptureFixture capture = new CaptureFixture(database.url(), "public.source")) {
@@ -46,14 +46,14 @@ class SourceTypesIT {
         try (SourceFixture source = new SourceFixture(database, "mode", "incrementing", "table.whitelist", "source")) {
             read = source.records(2 * table.rows());
         }
-        Schema there = captured.getFirst().valueSchema().field("after").schema();
-        Schema here = read.getFirst().valueSchema();
+        Schema cdcSchema = captured.getFirst().valueSchema().field("after").schema();
+        Schema jdbcSchema = read.getFirst().valueSchema();
         Set<String> differences = new TreeSet<>();
         for (int i = 0; i < table.types().size(); i++) {
             String column = "c" + i;
             String type = table.types().get(i);
-            if (!shown(there.field(column).schema()).equals(shown(here.field(column).schema()))) {
-                differences.add(type + " is " + shown(here.field(column).schema()) + ", not " + shown(there.field(column).schema()));
+            if (!describe(cdcSchema.field(column).schema()).equals(describe(jdbcSchema.field(column).schema()))) {
+                differences.add(type + " is " + describe(jdbcSchema.field(column).schema()) + ", not " + describe(cdcSchema.field(column).schema()));
             }
             for (int row = 0; row < table.rows() && !LOSSY.contains(type) && !type.equals(HSTORE); row++) {
                 Object expected = plain(((Struct) captured.get(row).value()).getStruct("after").getWithoutDefault(column));
@@ -77,13 +77,13 @@ class SourceTypesIT {
     }
 
     /** Omits defaults, which only the CDC connector provides. */
-    private static String shown(Schema schema) {
+    private static String describe(Schema schema) {
         Map<String, String> parameters = schema.parameters();
         StringBuilder text = new StringBuilder(schema.type() + " " + schema.name() + " " + schema.version() + " " + parameters + (schema.isOptional() ? " optional" : ""));
         if (schema.type() == Schema.Type.ARRAY) {
-            text.append(" of ").append(shown(schema.valueSchema()));
+            text.append(" of ").append(describe(schema.valueSchema()));
         } else if (schema.type() == Schema.Type.STRUCT) {
-            schema.fields().forEach(field -> text.append(' ').append(field.name()).append(": ").append(shown(field.schema())));
+            schema.fields().forEach(field -> text.append(' ').append(field.name()).append(": ").append(describe(field.schema())));
         }
         return text.toString();
     }

@@ -49,10 +49,10 @@ class SourceValidationIT {
             connection.url=jdbc:postgresql//host | connection.url | jdbc:postgresql://host:port/database
             db.timezone=Berlin | db.timezone | Europe/Berlin
             """)
-    void aMistakeIsNamedWithItsMend(String given, String option, String messages) {
-        Map<String, List<String>> errors = errors(given.split(", (?=[a-z.]+=)"));
-        assertThat(errors).containsOnlyKeys(option);
-        assertThat(errors.get(option)).singleElement().asString().contains(messages.split(" ~ ")).doesNotContain("secret", "\n");
+    void aMistakeIsReportedWithItsFix(String settings, String setting, String messages) {
+        Map<String, List<String>> errors = errors(settings.split(", (?=[a-z.]+=)"));
+        assertThat(errors).containsOnlyKeys(setting);
+        assertThat(errors.get(setting)).singleElement().asString().contains(messages.split(" ~ ")).doesNotContain("secret", "\n");
     }
 
     @Test
@@ -65,12 +65,12 @@ class SourceValidationIT {
     }
 
     private Map<String, List<String>> errors(String... changes) {
-        Map<String, String> given = database.properties("name", "source", "mode", "incrementing", "topic.prefix", "db-", "table.whitelist", "orders");
+        Map<String, String> settings = database.properties("name", "source", "mode", "incrementing", "topic.prefix", "db-", "table.whitelist", "orders");
         for (String change : changes) {
-            given.put(change.substring(0, change.indexOf('=')).strip(), change.substring(change.indexOf('=') + 1).strip());
+            settings.put(change.substring(0, change.indexOf('=')).strip(), change.substring(change.indexOf('=') + 1).strip());
         }
         Map<String, List<String>> errors = new TreeMap<>();
-        for (ConfigValue value : new JdbcSourceConnector().validate(given).configValues()) {
+        for (ConfigValue value : new JdbcSourceConnector().validate(settings).configValues()) {
             if (!value.errorMessages().isEmpty()) {
                 errors.put(value.name(), value.errorMessages());
             }

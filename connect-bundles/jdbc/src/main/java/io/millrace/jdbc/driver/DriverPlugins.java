@@ -16,8 +16,8 @@ public record DriverPlugins(Function<Predicate<ClassLoader>, ClassLoader> finder
     public static final DriverPlugins NONE = new DriverPlugins(_ -> null);
 
     /** @param redactedUrl the URL without secrets */
-    Driver driver(String url, String shown) throws SQLException {
-        ClassLoader plugin = finder.apply(loader -> Drivers.in(loader, url) != null);
-        return plugin == null ? Drivers.forUrl(url, shown) : Drivers.in(plugin, url);
+    Driver driver(String url, String redactedUrl) throws SQLException {
+        ClassLoader plugin = finder.apply(loader -> Drivers.findIn(loader, url) != null);
+        return plugin == null ? Drivers.forUrl(url, redactedUrl) : Drivers.findIn(plugin, url);
     }
 }

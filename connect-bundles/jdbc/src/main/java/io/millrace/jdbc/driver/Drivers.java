@@ -22,14 +22,14 @@ final class Drivers {
      * @param redactedUrl the URL without secrets
      * @throws SQLException if no driver accepts the URL; the message includes the fix
      */
-    static Driver forUrl(String url, String shown) throws SQLException {
+    static Driver forUrl(String url, String redactedUrl) throws SQLException {
         for (ClassLoader loader : loaders()) {
-            Driver driver = in(loader, url);
+            Driver driver = findIn(loader, url);
             if (driver != null) {
                 return driver;
             }
         }
-        throw new SQLException("no JDBC driver found for " + shown + MissingDriver.mend(url));
+        throw new SQLException("no JDBC driver found for " + redactedUrl + MissingDriver.installHint(url));
     }
 
     private static List<ClassLoader> loaders() {
@@ -47,7 +47,7 @@ final class Drivers {
     }
 
     /** @return null if the loader has no driver for the URL */
-    static Driver in(ClassLoader loader, String url) {
+    static Driver findIn(ClassLoader loader, String url) {
         for (Iterator<Driver> drivers = ServiceLoader.load(Driver.class, loader).iterator(); ; ) {
             try {
                 if (!drivers.hasNext()) {

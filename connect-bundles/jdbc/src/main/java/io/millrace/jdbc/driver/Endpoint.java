@@ -12,14 +12,14 @@ public final class Endpoint {
     private static final Pattern POSTGRES = Pattern.compile("(jdbc:)?postgres.*");
     private static final Pattern SECRET = Pattern.compile("(?i)@|password|pwd|secret|token");
 
-    private final String option;
+    private final String setting;
     private final String url;
     private final String user;
     private final String password;
 
     /** @param setting the name of the URL setting, for error messages */
-    public Endpoint(String option, String url, String user, String password) {
-        this.option = option;
+    public Endpoint(String setting, String url, String user, String password) {
+        this.setting = setting;
         this.url = url.strip();
         this.user = user;
         this.password = password;
@@ -34,8 +34,8 @@ public final class Endpoint {
      *
      * @throws org.apache.kafka.common.config.ConfigException if the URL is invalid; the message omits the URL
      */
-    public String address() {
-        return isPostgres() ? postgres().url() : ShownUrl.of(url);
+    public String redactedUrl() {
+        return isPostgres() ? postgres().url() : RedactedUrl.of(url);
     }
 
     /**
@@ -43,8 +43,8 @@ public final class Endpoint {
      *
      * @throws org.apache.kafka.common.config.ConfigException for an invalid PostgreSQL URL; the message omits the URL
      */
-    public boolean isReadable() {
-        return isPostgres() ? !address().isEmpty() : url.matches("(?s)jdbc:[a-z0-9_-]+:.+");
+    public boolean isWellFormed() {
+        return isPostgres() ? !redactedUrl().isEmpty() : url.matches("(?s)jdbc:[a-z0-9_-]+:.+");
     }
 
     /** Returns the database user, or an empty string if none is configured. */
@@ -58,7 +58,7 @@ public final class Endpoint {
     }
 
     private Address postgres() {
-        return Address.parse(option, url);
+        return Address.parse(setting, url);
     }
 
     /**
@@ -88,11 +88,11 @@ public final class Endpoint {
                 properties.setProperty(name, value);
             }
         });
-        return plugins.driver(url, address()).connect(url, properties);
+        return plugins.driver(url, redactedUrl()).connect(url, properties);
     }
 
     /** Returns whether the URL's subprotocol, which follows {@code jdbc:}, is one of these. */
-    public boolean isOf(String... products) {
+    public boolean hasSubprotocol(String... products) {
         for (String product : products) {
             if (url.startsWith("jdbc:" + product + ":")) {
                 return true;

@@ -20,7 +20,7 @@ final class MissingDriver {
     private MissingDriver() {}
 
     /** @return the fix, to be appended to an error message */
-    static String mend(String url) {
+    static String installHint(String url) {
         String[] parts = url.split(":", 3);
         if (parts.length < 3 || !parts[0].equals("jdbc")) {
             return "; a connection URL has the form jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db";

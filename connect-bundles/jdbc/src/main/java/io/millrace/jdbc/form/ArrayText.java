@@ -14,26 +14,26 @@ final class ArrayText {
             return null;
         }
         List<String> elements = new ArrayList<>();
-        int at = 1;
-        while (at < text.length() - 1) {
+        int position = 1;
+        while (position < text.length() - 1) {
             StringBuilder element = new StringBuilder();
-            boolean quoted = text.charAt(at) == '"';
+            boolean quoted = text.charAt(position) == '"';
             if (quoted) {
-                for (at++; text.charAt(at) != '"'; at++) {
-                    if (text.charAt(at) == '\\') {
-                        at++;
+                for (position++; text.charAt(position) != '"'; position++) {
+                    if (text.charAt(position) == '\\') {
+                        position++;
                     }
-                    element.append(text.charAt(at));
+                    element.append(text.charAt(position));
                 }
-                at++;
+                position++;
             } else {
-                for (; text.charAt(at) != ',' && at < text.length() - 1; at++) {
-                    element.append(text.charAt(at));
+                for (; text.charAt(position) != ',' && position < text.length() - 1; position++) {
+                    element.append(text.charAt(position));
                 }
             }
             elements.add(!quoted && element.toString().equals("NULL") ? null : element.toString());
             // The comma.
-            at++;
+            position++;
         }
         return elements;
     }
@@ -43,22 +43,22 @@ final class ArrayText {
         StringBuilder json = new StringBuilder("{");
         boolean quoted = false;
         for (int i = 0; i < hstore.length(); i++) {
-            char letter = hstore.charAt(i);
-            if (letter == '\\') {
-                json.append(letter).append(hstore.charAt(++i));
-            } else if (letter == '"') {
+            char c = hstore.charAt(i);
+            if (c == '\\') {
+                json.append(c).append(hstore.charAt(++i));
+            } else if (c == '"') {
                 quoted = !quoted;
-                json.append(letter);
+                json.append(c);
             } else if (quoted) {
-                json.append(letter < ' ' ? "\\u%04x".formatted((int) letter) : Character.toString(letter));
-            } else if (letter == '=') {
+                json.append(c < ' ' ? "\\u%04x".formatted((int) c) : Character.toString(c));
+            } else if (c == '=') {
                 json.append(':');
                 i++;
-            } else if (letter == 'N') {
+            } else if (c == 'N') {
                 json.append("null");
                 i += "NULL".length() - 1;
-            } else if (letter == ',') {
-                json.append(letter);
+            } else if (c == ',') {
+                json.append(c);
             }
         }
         return json.append('}').toString();

@@ -26,10 +26,10 @@ record PostgresType(String name, List<String> labels, PostgresType element) {
     /** The element type of an array of a domain. Such arrays are not mapped to lists. */
     private static final PostgresType DOMAIN = new PostgresType("", List.of(), null);
 
-    static Map<Integer, PostgresType> byNumber(Connection connection, Collection<Integer> numbers) throws SQLException {
+    static Map<Integer, PostgresType> byOid(Connection connection, Collection<Integer> oids) throws SQLException {
         Map<Integer, PostgresType> types = new HashMap<>();
         try (PreparedStatement query = connection.prepareStatement(QUERY)) {
-            query.setArray(1, connection.createArrayOf("oid", numbers.stream().map(Integer::toUnsignedLong).toArray()));
+            query.setArray(1, connection.createArrayOf("oid", oids.stream().map(Integer::toUnsignedLong).toArray()));
             try (ResultSet row = query.executeQuery()) {
                 while (row.next()) {
                     PostgresType element = row.getString(4) == null ? null : row.getBoolean(6) ? DOMAIN : new PostgresType(row.getString(4), labels(row, 5), null);

@@ -13,52 +13,52 @@ final class Batch {
 
     private static final int SAMPLES = 20;
     /** The most rows that may queue behind the batch in flight and share a transaction. */
-    private static final int MOST_ROWS = 6_000;
+    private static final int MAX_ROWS = 6_000;
     /** Small rows are written so quickly that more of them are needed to amortize a commit. */
-    private static final int MOST_SMALL_ROWS = 16_000;
-    private static final int SMALL_LETTERS = 200;
-    private static final int SMALL_COLUMNS = 12;
+    private static final int MAX_SMALL_ROWS = 16_000;
+    private static final int SMALL_ROW_LENGTH = 200;
+    private static final int SMALL_ROW_COLUMNS = 12;
 
     private final List<SinkRecord> records;
     private final List<Change> changes;
-    private final Map<TopicPartition, Long> ends;
-    private final int reading;
+    private final Map<TopicPartition, Long> nextOffsets;
+    private final int epoch;
 
     /**
      * @param nextOffsets the offset after the records, per partition; empty if offsets are not stored in the database
      * @param epoch       the epoch of the cached table metadata and offsets from which the batch was built
      */
-    Batch(Collection<SinkRecord> records, List<Change> changes, Map<TopicPartition, Long> ends, int reading) {
+    Batch(Collection<SinkRecord> records, List<Change> changes, Map<TopicPartition, Long> nextOffsets, int epoch) {
         this.records = new ArrayList<>(records);
         this.changes = new ArrayList<>(changes);
-        this.ends = new HashMap<>(ends);
-        this.reading = reading;
+        this.nextOffsets = new HashMap<>(nextOffsets);
+        this.epoch = epoch;
     }
 
     /** Estimates the total length of a row's strings and byte arrays from a sample. */
-    long lettersOfARow() {
+    long averageRowLength() {
         int step = Math.max(1, changes.size() / SAMPLES);
-        long letters = 0;
+        long length = 0;
         int rows = 0;
         for (int i = 0; i < changes.size(); i += step) {
             for (Object value : changes.get(i).values()) {
-                letters += value instanceof String text ? text.length() : value instanceof byte[] bytes ? bytes.length : 0;
+                length += value instanceof String text ? text.length() : value instanceof byte[] bytes ? bytes.length : 0;
             }
             rows++;
         }
-        return rows == 0 ? 0 : letters / rows;
+        return rows == 0 ? 0 : length / rows;
     }
 
     boolean isFull() {
-        boolean small = !changes.isEmpty() && changes.getLast().values().length <= SMALL_COLUMNS && lettersOfARow() <= SMALL_LETTERS;
-        return records.size() >= (small ? MOST_SMALL_ROWS : MOST_ROWS);
+        boolean small = !changes.isEmpty() && changes.getLast().values().length <= SMALL_ROW_COLUMNS && averageRowLength() <= SMALL_ROW_LENGTH;
+        return records.size() >= (small ? MAX_SMALL_ROWS : MAX_ROWS);
     }
 
     /** Appends a later batch. */
     void add(Batch later) {
         records.addAll(later.records);
         changes.addAll(later.changes);
-        ends.putAll(later.ends);
+        nextOffsets.putAll(later.nextOffsets);
     }
 
     /** Drops the records of revoked partitions. */
@@ -74,11 +74,11 @@ final class Batch {
         return changes;
     }
 
-    Map<TopicPartition, Long> ends() {
-        return ends;
+    Map<TopicPartition, Long> nextOffsets() {
+        return nextOffsets;
     }
 
-    int reading() {
-        return reading;
+    int epoch() {
+        return epoch;
     }
 }

@@ -164,8 +164,8 @@ final class Changes {
             written.forEach(row -> part.fields.addAll(row.columns().keySet()));
             part.all = List.copyOf(part.fields);
             for (String field : part.fields) {
-                String column = part.table.column(dialect.kept(field));
-                if (column != null && !part.table.rules().filled().contains(column)) {
+                String column = part.table.column(dialect.storedName(field));
+                if (column != null && !part.table.rules().defaulted().contains(column)) {
                     part.nullable.add(field);
                 }
             }
@@ -218,7 +218,7 @@ final class Changes {
 
     /** What the table computes itself is not written, nor is null where there is no column yet because nobody knows its type. */
     private boolean isWritten(String field, Row row, Table table) {
-        String column = table.column(dialect.kept(field));
+        String column = table.column(dialect.storedName(field));
         return !table.rules().computed().contains(column) && (column != null || row.columns().get(field) != null || !tables.creates());
     }
 }

@@ -16,7 +16,7 @@ final class Delivery {
 
     private final Dialect dialect;
     private final Changes changes;
-    private final Writer writer;
+    private final RunWriter writer;
     private final boolean tolerant;
     private final Commit commit;
 
@@ -28,7 +28,7 @@ final class Delivery {
     }
 
     /** @param tolerant whether refused records are left out; else the first one ends the batch */
-    Delivery(Dialect dialect, Changes changes, Writer writer, boolean tolerant, Commit commit) {
+    Delivery(Dialect dialect, Changes changes, RunWriter writer, boolean tolerant, Commit commit) {
         this.dialect = dialect;
         this.changes = changes;
         this.writer = writer;
@@ -50,7 +50,7 @@ final class Delivery {
             commit.run(connection, refusals);
             return refusals;
         } catch (SQLException e) {
-            if (dialect.fault(e) == Fault.SERVER) {
+            if (dialect.classify(e) == Fault.SERVER) {
                 throw e;
             }
             connection.rollback();
@@ -60,7 +60,7 @@ final class Delivery {
         try {
             return oneByOne(connection, records, false);
         } catch (SQLException e) {
-            if (dialect.fault(e) != Fault.RECORD) {
+            if (dialect.classify(e) != Fault.RECORD) {
                 throw e;
             }
             // Deferred constraints, which speak at the end only, unless they are asked.
@@ -86,7 +86,7 @@ final class Delivery {
             execute(connection, part, deferred);
             connection.releaseSavepoint(before);
         } catch (SQLException e) {
-            Fault fault = dialect.fault(e);
+            Fault fault = dialect.classify(e);
             if (fault == Fault.SERVER || fault == Fault.BATCH && part.size() == 1) {
                 throw e;
             }

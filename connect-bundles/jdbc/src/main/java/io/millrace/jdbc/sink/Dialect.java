@@ -18,22 +18,22 @@ interface Dialect {
     boolean hasSchema(Connection connection, String schema) throws SQLException;
 
     /** Returns the identifier as the server stores it. */
-    default String kept(String identifier) {
+    default String storedName(String identifier) {
         return identifier;
     }
 
     /** Returns the name of a new table or column for a topic or field name. */
-    default String named(String identifier) {
-        return kept(identifier);
+    default String nameFor(String identifier) {
+        return storedName(identifier);
     }
 
     /** Whether a column of a new table may have this name. */
-    default boolean allows(String column) {
+    default boolean allowsColumn(String column) {
         return !column.isEmpty() && column.indexOf(0) < 0;
     }
 
     /** @return why this table must not be inferred from part of a topic's name; null if it may be */
-    default String objection(Connection connection, TableName name) throws SQLException {
+    default String reasonNotToInfer(Connection connection, TableName name) throws SQLException {
         return null;
     }
 
@@ -43,16 +43,16 @@ interface Dialect {
      * @param keys   the number of key columns if this column is one of them; otherwise 0
      * @return the type to declare the column with
      */
-    String declared(String type, Schema schema, int keys);
+    String declaredType(String type, Schema schema, int keys);
 
     /** @param columns the declared types by column name; key columns become NOT NULL */
-    String create(TableName name, Map<String, String> columns, List<String> key);
+    String createTable(TableName name, Map<String, String> columns, List<String> key);
 
     /** @return the statements that add the columns */
-    List<String> add(Table table, Map<String, String> columns);
+    List<String> addColumns(Table table, Map<String, String> columns);
 
-    /** Returns the statements that change columns with a {@link Limit} to the given wider types. */
-    default List<String> widen(Table table, Map<String, String> columns) {
+    /** Returns the statements that change columns with a {@link ColumnLimit} to the given wider types. */
+    default List<String> widenColumns(Table table, Map<String, String> columns) {
         return List.of();
     }
 
@@ -69,13 +69,13 @@ interface Dialect {
     /** Returns the writer for rows of this shape. */
     RowWriter writer(Shape shape);
 
-    Fault fault(SQLException refused);
+    Fault classify(SQLException e);
 
     /** Classifies a DDL error. Names and types come from the record, so invalid ones are the record's fault. */
-    Fault faultOfDefinition(SQLException refused);
+    Fault classifyDdl(SQLException e);
 
     /** Returns whether a DDL statement failed because another task ran it first. */
-    boolean isThereAlready(SQLException refused);
+    boolean isAlreadyExists(SQLException e);
 
     /** Checks deferred constraints now instead of at commit. */
     default void checkDeferred(Connection connection) throws SQLException {
@@ -83,7 +83,7 @@ interface Dialect {
     }
 
     /** @return the statement that makes a non-transactional table transactional; null if it already is */
-    default String untransactional(Connection connection, Table table) throws SQLException {
+    default String makeTransactionalSql(Connection connection, Table table) throws SQLException {
         return null;
     }
 }

@@ -23,7 +23,7 @@ final class H2Dialect extends StandardDialect {
     }
 
     @Override
-    boolean isWatched(Connection connection, String schema, String table) throws SQLException {
+    boolean mayHaveTriggers(Connection connection, String schema, String table) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement("SELECT 1 FROM INFORMATION_SCHEMA.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ?")) {
             query.setString(1, schema);
             query.setString(2, table);

@@ -22,8 +22,8 @@ final class MysqlDialect extends StandardDialect {
      * Error codes caused by a row whose SQLSTATE does not say so: a missing value for a column without a default; a
      * truncated, invalid or overlong value; invalid JSON; a check constraint in either database; a trigger's signal.
      */
-    private static final Set<Integer> CODES_OF_RECORDS = Set.of(1048, 1062, 1264, 1265, 1292, 1364, 1366, 1406, 1411, 1451, 1452, 1644, 3140, 3819, 4025);
-    private static final int KEY_LETTERS = 768;
+    private static final Set<Integer> RECORD_ERROR_CODES = Set.of(1048, 1062, 1264, 1265, 1292, 1364, 1366, 1406, 1411, 1451, 1452, 1644, 3140, 3819, 4025);
+    private static final int MAX_KEY_LENGTH = 768;
     private static final String BITS = "bit varying";
     private static final Pattern SPATIAL = Pattern.compile("geometry|geom(etry)?collection|(multi)?(point|linestring|polygon)");
     private static final Pattern QUOTED = Pattern.compile("\"((?:[^\"]|\"\")*+)\"");
@@ -39,12 +39,12 @@ final class MysqlDialect extends StandardDialect {
             version = row.getString(1).toLowerCase(Locale.ROOT);
         }
         // Keys that differ in case or in trailing spaces are distinct in the topic, so the collation must be binary.
-        String exact = " CHARACTER SET utf8mb4 COLLATE " + (version.contains("mariadb") ? "utf8mb4_nopad_bin" : version.startsWith("5.") ? "utf8mb4_bin" : "utf8mb4_0900_bin");
+        String binaryCollation = " CHARACTER SET utf8mb4 COLLATE " + (version.contains("mariadb") ? "utf8mb4_nopad_bin" : version.startsWith("5.") ? "utf8mb4_bin" : "utf8mb4_0900_bin");
         return new MysqlDialect(connection, zone, new StandardTypes(Map.ofEntries(
                 Map.entry("smallint", "SMALLINT"), Map.entry("integer", "INT"), Map.entry("bigint", "BIGINT"), Map.entry("real", "DOUBLE"), Map.entry("double precision", "DOUBLE"),
                 Map.entry("boolean", "BOOLEAN"), Map.entry("numeric", "DECIMAL"), Map.entry("text", "LONGTEXT CHARACTER SET utf8mb4"), Map.entry("bytea", "LONGBLOB"),
                 Map.entry("jsonb", "JSON"), Map.entry("date", "DATE"), Map.entry("time", "TIME(6)"), Map.entry("timestamptz", "DATETIME(6)"), Map.entry("uuid", "CHAR(36)")),
-                Map.of("text", "VARCHAR(%d)" + exact, "bytea", "VARBINARY(%d)"), KEY_LETTERS, 65, 30));
+                Map.of("text", "VARCHAR(%d)" + binaryCollation, "bytea", "VARBINARY(%d)"), MAX_KEY_LENGTH, 65, 30));
     }
 
     /** Configures a session for the statements that this dialect generates. */
@@ -61,17 +61,17 @@ final class MysqlDialect extends StandardDialect {
     }
 
     @Override
-    boolean takesTexts() {
+    boolean bindsTimesAsStrings() {
         return true;
     }
 
     @Override
-    boolean isWatched(Connection connection, String schema, String table) throws SQLException {
-        return !ask(connection, "SELECT 'yes' FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? LIMIT 1", schema, table).isEmpty();
+    boolean mayHaveTriggers(Connection connection, String schema, String table) throws SQLException {
+        return !queryString(connection, "SELECT 'yes' FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? LIMIT 1", schema, table).isEmpty();
     }
 
     /** @return the first column of the first row, or an empty string */
-    private static String ask(Connection connection, String sql, String... parameters) throws SQLException {
+    private static String queryString(Connection connection, String sql, String... parameters) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 query.setString(i + 1, parameters[i]);
@@ -83,8 +83,8 @@ final class MysqlDialect extends StandardDialect {
     }
 
     @Override
-    String typeOf(int jdbcType, String given, int size) {
-        String name = given.toLowerCase(Locale.ROOT);
+    String typeOf(int jdbcType, String typeName, int size) {
+        String name = typeName.toLowerCase(Locale.ROOT);
         if (SPATIAL.matcher(name).matches()) {
             return MysqlBytes.GEOMETRY;
         }
@@ -95,7 +95,7 @@ final class MysqlDialect extends StandardDialect {
             return BITS;
         }
         // A TIMESTAMP is an instant; a DATETIME is a local date and time.
-        return name.startsWith("timestamp") ? "timestamp with time zone" : name.startsWith("year") ? "smallint" : super.typeOf(jdbcType, given, size);
+        return name.startsWith("timestamp") ? "timestamp with time zone" : name.startsWith("year") ? "smallint" : super.typeOf(jdbcType, typeName, size);
     }
 
     /** Bits arrive as a string of 0s and 1s, which would otherwise be read as a decimal number. */
@@ -110,26 +110,26 @@ final class MysqlDialect extends StandardDialect {
         if (!shape.table().rules().isOnlyUnique(shape.key())) {
             return null;
         }
-        List<String> changed = shape.changed().isEmpty() ? shape.key().subList(0, 1) : shape.changed();
+        List<String> changed = shape.updatedColumns().isEmpty() ? shape.key().subList(0, 1) : shape.updatedColumns();
         return insert(shape, "INSERT") + parameters(shape) + " ON DUPLICATE KEY UPDATE "
                 + changed.stream().map(column -> TableName.quote(column) + " = VALUES(" + TableName.quote(column) + ")").collect(Collectors.joining(", "));
     }
 
     @Override
-    public Fault fault(SQLException refused) {
-        return CODES_OF_RECORDS.contains(refused.getErrorCode()) ? Fault.RECORD : super.fault(refused);
+    public Fault classify(SQLException e) {
+        return RECORD_ERROR_CODES.contains(e.getErrorCode()) ? Fault.RECORD : super.classify(e);
     }
 
     @Override
-    public String untransactional(Connection connection, Table table) throws SQLException {
-        String engine = ask(connection, "SELECT t.ENGINE FROM information_schema.TABLES t JOIN information_schema.ENGINES e ON e.ENGINE = t.ENGINE "
+    public String makeTransactionalSql(Connection connection, Table table) throws SQLException {
+        String engine = queryString(connection, "SELECT t.ENGINE FROM information_schema.TABLES t JOIN information_schema.ENGINES e ON e.ENGINE = t.ENGINE "
                 + "WHERE t.TABLE_SCHEMA = ? AND t.TABLE_NAME = ? AND e.TRANSACTIONS <> 'YES'",
-                place(connection, table));
+                splitName(connection, table));
         return engine.isEmpty() ? null : "ALTER TABLE " + table.name().replace('"', '`') + " ENGINE=InnoDB";
     }
 
     /** @return the table's database and name */
-    private static String[] place(Connection connection, Table table) throws SQLException {
+    private static String[] splitName(Connection connection, Table table) throws SQLException {
         List<String> parts = QUOTED.matcher(table.name()).results().map(part -> part.group(1).replace("\"\"", "\"")).toList();
         return new String[] {parts.size() == 2 ? parts.getFirst() : connection.getCatalog(), parts.getLast()};
     }
@@ -145,21 +145,21 @@ final class MysqlDialect extends StandardDialect {
     }
 
     @Override
-    public String create(TableName name, Map<String, String> columns, List<String> key) {
-        return withBackticks(super.create(name, columns, key));
+    public String createTable(TableName name, Map<String, String> columns, List<String> key) {
+        return withBackticks(super.createTable(name, columns, key));
     }
 
     @Override
-    public List<String> add(Table table, Map<String, String> columns) {
-        return super.add(table, columns).stream().map(MysqlDialect::withBackticks).toList();
+    public List<String> addColumns(Table table, Map<String, String> columns) {
+        return super.addColumns(table, columns).stream().map(MysqlDialect::withBackticks).toList();
     }
 
     /** MySQL requires the full column definition to be repeated. */
     @Override
     public String allowNull(Connection connection, Table table, String column) throws SQLException {
-        String[] place = place(connection, table);
-        String type = ask(connection, "SELECT CONCAT(COLUMN_TYPE, COALESCE(CONCAT(' COLLATE ', COLLATION_NAME), '')) FROM information_schema.COLUMNS"
-                + " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND COLUMN_NAME = ?", place[0], place[1], column);
+        String[] nameParts = splitName(connection, table);
+        String type = queryString(connection, "SELECT CONCAT(COLUMN_TYPE, COALESCE(CONCAT(' COLLATE ', COLLATION_NAME), '')) FROM information_schema.COLUMNS"
+                + " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND COLUMN_NAME = ?", nameParts[0], nameParts[1], column);
         return type.isEmpty() ? null : withBackticks("ALTER TABLE " + table.name() + " MODIFY " + TableName.quote(column)) + " " + type + " NULL";
     }
 }

@@ -15,13 +15,13 @@ import org.apache.kafka.connect.data.Schema;
 final class PostgresDialect implements Dialect {
 
     /** Duplicate table, column or object, and the unique violation when two sessions create a name concurrently. */
-    private static final Set<String> ALREADY_THERE = Set.of("42P07", "42701", "42710", "23505");
+    private static final Set<String> ALREADY_EXISTS_STATES = Set.of("42P07", "42701", "42710", "23505");
     /** Hidden columns of every table. A user column cannot have one of these names. */
     private static final Set<String> SYSTEM_COLUMNS = Set.of("tableoid", "xmin", "cmin", "xmax", "cmax", "ctid");
 
     @Override
     public Table find(Connection connection, TableName name) throws SQLException {
-        return PostgresCatalogue.find(connection, name);
+        return PostgresCatalog.find(connection, name);
     }
 
     @Override
@@ -35,18 +35,18 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public String kept(String identifier) {
+    public String storedName(String identifier) {
         return TableName.kept(identifier);
     }
 
     @Override
-    public boolean allows(String column) {
-        return Dialect.super.allows(column) && !SYSTEM_COLUMNS.contains(column);
+    public boolean allowsColumn(String column) {
+        return Dialect.super.allowsColumn(column) && !SYSTEM_COLUMNS.contains(column);
     }
 
     /** A sink that writes to its topic's own source table would loop forever and restore old values. */
     @Override
-    public String objection(Connection connection, TableName name) throws SQLException {
+    public String reasonNotToInfer(Connection connection, TableName name) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement("""
                 SELECT slot_name, current_database() FROM pg_replication_slots JOIN pg_publication_tables ON schemaname = ? AND tablename = ?
                 WHERE database = current_database() AND plugin = 'pgoutput' LIMIT 1""")) {
@@ -59,46 +59,46 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public String declared(String type, Schema schema, int keys) {
+    public String declaredType(String type, Schema schema, int keys) {
         return type;
     }
 
     @Override
-    public String create(TableName name, Map<String, String> columns, List<String> key) {
+    public String createTable(TableName name, Map<String, String> columns, List<String> key) {
         return "CREATE TABLE IF NOT EXISTS " + name.quoted() + " (" + columns.entrySet().stream().map(column -> TableName.quote(column.getKey()) + " " + column.getValue())
                 .collect(Collectors.joining(", ")) + (key.isEmpty() ? "" : ", PRIMARY KEY (" + TableName.quote(key) + ")") + ")";
     }
 
     @Override
-    public List<String> add(Table table, Map<String, String> columns) {
+    public List<String> addColumns(Table table, Map<String, String> columns) {
         return List.of("ALTER TABLE " + table.name() + columns.entrySet().stream()
                 .map(column -> " ADD COLUMN IF NOT EXISTS " + TableName.quote(column.getKey()) + " " + column.getValue()).collect(Collectors.joining(",")));
     }
 
     @Override
-    public List<String> widen(Table table, Map<String, String> columns) {
+    public List<String> widenColumns(Table table, Map<String, String> columns) {
         return List.of("ALTER TABLE " + table.name() + columns.entrySet().stream()
                 .map(column -> " ALTER COLUMN " + TableName.quote(column.getKey()) + " TYPE " + column.getValue()).collect(Collectors.joining(",")));
     }
 
     @Override
     public RowWriter writer(Shape shape) {
-        return new PostgresRows(shape);
+        return new PostgresRowWriter(shape);
     }
 
     @Override
-    public Fault fault(SQLException refused) {
-        return Fault.of(refused);
+    public Fault classify(SQLException e) {
+        return Fault.of(e);
     }
 
     @Override
-    public Fault faultOfDefinition(SQLException refused) {
-        return Fault.ofDefinition(refused.getSQLState());
+    public Fault classifyDdl(SQLException e) {
+        return Fault.ofDefinition(e.getSQLState());
     }
 
     @Override
-    public boolean isThereAlready(SQLException refused) {
-        return ALREADY_THERE.contains(String.valueOf(refused.getSQLState()));
+    public boolean isAlreadyExists(SQLException e) {
+        return ALREADY_EXISTS_STATES.contains(String.valueOf(e.getSQLState()));
     }
 
     @Override

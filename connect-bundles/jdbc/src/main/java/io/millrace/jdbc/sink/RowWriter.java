@@ -22,7 +22,7 @@ interface RowWriter {
      *
      * @param maxRows the maximum number of rows per round trip
      */
-    void write(Connection connection, List<Run> runs, int mostRows) throws SQLException;
+    void write(Connection connection, List<Run> runs, int maxRows) throws SQLException;
 
     /** Whether rows are streamed to the server rather than sent as statement parameters. */
     default boolean streams() {

@@ -47,13 +47,13 @@ record Run(Shape shape, List<Change> changes) {
             }
             Integer run = lastOfShape.get(shape);
             Place met = change.key().isEmpty() ? null : lastOfKey.get(change.key());
-            boolean joins = run != null && shape.takesMany() && (run == runs.size() - 1 || shape.mayOvertake() && (met == null || met.run() <= run));
+            boolean joins = run != null && shape.allowsMultipleRows() && (run == runs.size() - 1 || shape.mayReorder() && (met == null || met.run() <= run));
             if (joins && met != null && met.run() == run) {
-                if (shape.replaces()) {
+                if (shape.supersedesEarlier()) {
                     runs.get(run).changes().set(met.position(), change);
                     continue;
                 }
-                joins = shape.takesKeysTwice();
+                joins = shape.allowsDuplicateKeys();
             }
             if (!joins) {
                 run = runs.size();

@@ -31,9 +31,9 @@ final class Shape {
         this.columns = fields.stream().map(field -> column(dialect, table, field)).toList();
         this.key = key.stream().map(field -> column(dialect, table, field)).toList();
         this.types = columns.stream().map(column -> table.columns().get(column)).toList();
-        Set<String> met = new HashSet<>();
+        Set<String> seen = new HashSet<>();
         for (int i = 0; i < columns.size(); i++) {
-            if (!met.add(columns.get(i))) {
+            if (!seen.add(columns.get(i))) {
                 throw new DataException("field " + fields.get(i) + " maps to column " + columns.get(i) + " of " + table.name()
                         + ", as does another field: " + (table.caseless().isEmpty() ? "PostgreSQL truncates names to 63 bytes" : "column names are case-insensitive")
                         + "; rename one of them with a transform");
@@ -43,7 +43,7 @@ final class Shape {
             throw new DataException("table " + table.name() + " has no primary key or unique index on the columns " + this.key
                     + ", which insert.mode=upsert needs; add it: ALTER TABLE " + table.name() + " ADD PRIMARY KEY (" + TableName.quote(this.key) + ")");
         }
-        if (!deletes && mode == InsertMode.UPSERT && table.rules().rewritten()) {
+        if (!deletes && mode == InsertMode.UPSERT && table.rules().hasRewriteRules()) {
             throw new DataException("table " + table.name() + " has rules for INSERT or UPDATE, so PostgreSQL does not allow an upsert; remove them with DROP RULE");
         }
         this.writer = dialect.writer(this);
@@ -62,7 +62,7 @@ final class Shape {
     }
 
     private static String column(Dialect dialect, Table table, String field) {
-        String column = table.column(dialect.kept(field));
+        String column = table.column(dialect.storedName(field));
         if (column == null) {
             throw new DataException("table " + table.name() + " has no column " + field + "; add it, set auto.evolve=true, or leave the field out with "
                     + "fields.whitelist");
@@ -113,32 +113,32 @@ final class Shape {
 
     /** Whether this is an update with only key columns. */
     boolean writesNothing() {
-        return !deletes && mode == InsertMode.UPDATE && changed().isEmpty();
+        return !deletes && mode == InsertMode.UPDATE && updatedColumns().isEmpty();
     }
 
     /** Columns that an update writes. */
-    List<String> changed() {
-        return columns.stream().filter(column -> !key.contains(column) && !table.rules().fixed().contains(column)).toList();
+    List<String> updatedColumns() {
+        return columns.stream().filter(column -> !key.contains(column) && !table.rules().alwaysIdentity().contains(column)).toList();
     }
 
     /** Whether a row may be reordered ahead of earlier rows with other keys. */
-    boolean mayOvertake() {
+    boolean mayReorder() {
         TableRules rules = table.rules();
-        return rules.onlyKeyMatters(key) && rules.exact().containsAll(key) && (deletes || columns.containsAll(rules.numbered()));
+        return rules.onlyKeyMatters(key) && rules.exact().containsAll(key) && (deletes || columns.containsAll(rules.sequenced()));
     }
 
     /** Whether a later row with the same key and shape supersedes an earlier one. */
-    boolean replaces() {
+    boolean supersedesEarlier() {
         return !deletes && mode != InsertMode.INSERT && table.rules().onlyKeyMatters(key);
     }
 
     /** Whether a key may occur twice in one run. A duplicate insert then fails, as it would separately. */
-    boolean takesKeysTwice() {
+    boolean allowsDuplicateKeys() {
         return deletes || mode == InsertMode.INSERT || writer.writesInOrder();
     }
 
     /** Whether a run may have several rows. A join applies them in any order and picks any of two with equal keys. */
-    boolean takesMany() {
+    boolean allowsMultipleRows() {
         return deletes || writer.writesInOrder() || mode != InsertMode.UPDATE && !updatesFirst()
                 || table.rules().onlyKeyMatters(key) && table.rules().exact().containsAll(key);
     }

@@ -1,8 +1,8 @@
 package io.millrace.jdbc.sink;
 
 import io.millrace.jdbc.driver.Endpoint;
-import io.millrace.jdbc.form.Choice;
-import io.millrace.jdbc.form.TimeZoneName;
+import io.millrace.jdbc.form.EnumSetting;
+import io.millrace.jdbc.form.TimeZoneValidator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,9 +36,9 @@ public final class SinkConfig extends AbstractConfig {
                     "JDBC URL of the database: jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database, jdbc:sqlite:/path/to/file.db, ...")
             .define("connection.user", Type.STRING, "", Importance.HIGH, "User name")
             .define("connection.password", Type.PASSWORD, "", Importance.HIGH, "Password")
-            .define(Choice.option("insert.mode", "insert", List.of("insert", "upsert", "update"), Importance.HIGH,
+            .define(EnumSetting.define("insert.mode", "insert", List.of("insert", "upsert", "update"), Importance.HIGH,
                     "insert adds rows, upsert inserts or updates by key, update changes only existing rows"))
-            .define(Choice.option("pk.mode", "none", List.of("none", "kafka", "record_key", "record_value"), Importance.HIGH,
+            .define(EnumSetting.define("pk.mode", "none", List.of("none", "kafka", "record_key", "record_value"), Importance.HIGH,
                     "Source of the key columns: none, kafka (topic, partition and offset), record_key or record_value"))
             .define("pk.fields", Type.LIST, List.of(), Importance.MEDIUM, "Key columns; if empty, all fields of the record's key")
             .define("table.name.format", Type.STRING, "${topic}", Importance.MEDIUM, "Name of the table; ${topic} is the record's topic")
@@ -48,12 +48,12 @@ public final class SinkConfig extends AbstractConfig {
             .define("delete.enabled", Type.BOOLEAN, false, Importance.MEDIUM, "A tombstone deletes its row; requires pk.mode=record_key")
             .define(TRUNCATE, Type.BOOLEAN, false, Importance.MEDIUM, "A captured TRUNCATE deletes all rows of the topic's table; the CDC connector needs skipped.operations=none")
             .define(NUL_REPLACEMENT, Type.STRING, null, Importance.LOW, "Replaces the character U+0000, which PostgreSQL cannot store, in strings; an empty value removes it")
-            .define(Choice.option(DELIVERY, AUTO, List.of(AUTO, EXACTLY_ONCE, "at-least-once"), Importance.MEDIUM,
+            .define(EnumSetting.define(DELIVERY, AUTO, List.of(AUTO, EXACTLY_ONCE, "at-least-once"), Importance.MEDIUM,
                     "exactly-once stores the offsets in the database, in the transactions that write the rows; auto does so for insert.mode=insert, if the database permits it"))
             .define(OFFSETS_TABLE, Type.STRING, OFFSETS, new ConfigDef.NonEmptyString(), Importance.LOW,
                     "Table that stores the offsets, as schema.table if it is not in the connection's schema; created if missing")
             .define("batch.size", Type.INT, 3000, Range.atLeast(1), Importance.MEDIUM, "Maximum number of rows per statement")
-            .define("db.timezone", Type.STRING, "UTC", new TimeZoneName(), Importance.MEDIUM,
+            .define("db.timezone", Type.STRING, "UTC", new TimeZoneValidator(), Importance.MEDIUM,
                     "Time zone assumed for values without one, such as 2026-03-01T10:11:12, in columns with a time zone")
             .define("unavailable.value.placeholder", Type.STRING, "__debezium_unavailable_value", new ConfigDef.NonEmptyString(), Importance.LOW,
                     "The CDC connector's placeholder for an unavailable value; must match its setting. Such a column keeps its current value")
@@ -78,11 +78,11 @@ public final class SinkConfig extends AbstractConfig {
 
     /** {@code auto} covers only inserts: upserts and updates are idempotent, and rewinding the group rewrites rows. */
     boolean isExactlyOnce() {
-        return demandsExactlyOnce() || getString(DELIVERY).equals(AUTO) && insertMode() == InsertMode.INSERT;
+        return requiresExactlyOnce() || getString(DELIVERY).equals(AUTO) && insertMode() == InsertMode.INSERT;
     }
 
     /** Whether exactly-once was set explicitly, which rules out a fallback to at-least-once. */
-    boolean demandsExactlyOnce() {
+    boolean requiresExactlyOnce() {
         return getString(DELIVERY).equals(EXACTLY_ONCE);
     }
 
@@ -103,7 +103,7 @@ public final class SinkConfig extends AbstractConfig {
 
         @Override
         public void ensureValid(String name, Object value) {
-            if (value != null && !new Endpoint(name, value.toString(), "", "").isReadable()) {
+            if (value != null && !new Endpoint(name, value.toString(), "", "").isWellFormed()) {
                 throw new ConfigException(name + " must have the form jdbc:postgresql://host:port/database, jdbc:mariadb://host:port/database or jdbc:sqlite:/path/to/file.db");
             }
         }

@@ -17,7 +17,7 @@ final class SqliteDialect extends StandardDialect {
     /** The number of decimal digits that SQLite preserves in a numeric column. */
     private static final int EXACT_DIGITS = 15;
     /** Primary result codes: constraint, too big, mismatch. */
-    private static final List<Integer> CODES_OF_RECORDS = List.of(19, 18, 20);
+    private static final List<Integer> RECORD_ERROR_CODES = List.of(19, 18, 20);
 
     private static final StandardTypes TYPES = new StandardTypes(Map.ofEntries(
             Map.entry("smallint", "INTEGER"), Map.entry("integer", "INTEGER"), Map.entry("bigint", "INTEGER"), Map.entry("real", "REAL"), Map.entry("double precision", "REAL"),
@@ -34,12 +34,12 @@ final class SqliteDialect extends StandardDialect {
     }
 
     @Override
-    boolean takesTexts() {
+    boolean bindsTimesAsStrings() {
         return true;
     }
 
     @Override
-    boolean isWatched(Connection connection, String schema, String table) throws SQLException {
+    boolean mayHaveTriggers(Connection connection, String schema, String table) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement("SELECT 1 FROM sqlite_master WHERE type = 'trigger' AND tbl_name = ? COLLATE NOCASE")) {
             query.setString(1, table);
             try (ResultSet row = query.executeQuery()) {
@@ -50,8 +50,8 @@ final class SqliteDialect extends StandardDialect {
 
     /** Maps by type name, following SQLite's affinity rules, plus common names that SQLite does not recognize. */
     @Override
-    String typeOf(int jdbcType, String given, int size) {
-        String name = given.toLowerCase(Locale.ROOT);
+    String typeOf(int jdbcType, String typeName, int size) {
+        String name = typeName.toLowerCase(Locale.ROOT);
         if (name.contains("int")) {
             return "bigint";
         }
@@ -75,29 +75,29 @@ final class SqliteDialect extends StandardDialect {
 
     /** A decimal with more digits than a double can hold stays exact only as text. */
     @Override
-    public String declared(String type, Schema schema, int keys) {
+    public String declaredType(String type, Schema schema, int keys) {
         if (type.equals("numeric")) {
             String digits = schema == null || schema.parameters() == null ? null : schema.parameters().get("connect.decimal.precision");
-            return digits != null && Integer.parseInt(digits) <= EXACT_DIGITS ? super.declared(type, schema, keys) : "TEXT";
+            return digits != null && Integer.parseInt(digits) <= EXACT_DIGITS ? super.declaredType(type, schema, keys) : "TEXT";
         }
-        return super.declared(type, schema, keys);
+        return super.declaredType(type, schema, keys);
     }
 
     @Override
     String upsert(Shape shape) {
-        String assigned = shape.changed().stream().map(column -> TableName.quote(column) + " = excluded." + TableName.quote(column)).collect(Collectors.joining(", "));
+        String assigned = shape.updatedColumns().stream().map(column -> TableName.quote(column) + " = excluded." + TableName.quote(column)).collect(Collectors.joining(", "));
         return insert(shape, "INSERT") + parameters(shape) + " ON CONFLICT (" + TableName.quote(shape.key()) + ") DO " + (assigned.isEmpty() ? "NOTHING" : "UPDATE SET " + assigned);
     }
 
     @Override
-    public Fault fault(SQLException refused) {
-        return CODES_OF_RECORDS.contains(refused.getErrorCode() & 0xFF) ? Fault.RECORD : Fault.SERVER;
+    public Fault classify(SQLException e) {
+        return RECORD_ERROR_CODES.contains(e.getErrorCode() & 0xFF) ? Fault.RECORD : Fault.SERVER;
     }
 
     /** Result code 1 (SQLITE_ERROR) means an invalid statement. */
     @Override
-    public Fault faultOfDefinition(SQLException refused) {
-        return (refused.getErrorCode() & 0xFF) == 1 ? Fault.RECORD : fault(refused);
+    public Fault classifyDdl(SQLException e) {
+        return (e.getErrorCode() & 0xFF) == 1 ? Fault.RECORD : classify(e);
     }
 
     @Override

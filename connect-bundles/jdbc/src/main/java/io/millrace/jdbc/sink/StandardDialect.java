@@ -1,6 +1,6 @@
 package io.millrace.jdbc.sink;
 
-import io.millrace.jdbc.sink.PreparedRows.Command;
+import io.millrace.jdbc.sink.BatchRowWriter.Command;
 import io.millrace.jdbc.sink.SinkConfig.InsertMode;
 import io.millrace.jdbc.type.ColumnValue;
 import java.sql.Connection;
@@ -19,11 +19,11 @@ import org.apache.kafka.connect.data.Schema;
 /** Any database, in standard SQL. An upsert is an update followed by an insert of the unmatched rows. */
 class StandardDialect implements Dialect {
 
-    private static final Pattern THERE = Pattern.compile("already exists|duplicate column|already an object named|name is already used", Pattern.CASE_INSENSITIVE);
+    private static final Pattern ALREADY_EXISTS = Pattern.compile("already exists|duplicate column|already an object named|name is already used", Pattern.CASE_INSENSITIVE);
     private static final Pattern PLAIN = Pattern.compile("[a-z][a-z0-9_]*");
 
     private final StandardTypes types;
-    private final boolean capitals;
+    private final boolean upperCaseIdentifiers;
     private final ZoneId zone;
 
     /** @param zone the time zone assumed for values without one */
@@ -33,19 +33,19 @@ class StandardDialect implements Dialect {
 
     StandardDialect(Connection connection, ZoneId zone, StandardTypes types) throws SQLException {
         this.types = types;
-        this.capitals = connection.getMetaData().storesUpperCaseIdentifiers();
+        this.upperCaseIdentifiers = connection.getMetaData().storesUpperCaseIdentifiers();
         this.zone = zone;
     }
 
     @Override
     public final Table find(Connection connection, TableName name) throws SQLException {
-        return new StandardCatalogue(connection, this).find(name);
+        return new StandardCatalog(connection, this).find(name);
     }
 
     @Override
     public boolean hasSchema(Connection connection, String schema) throws SQLException {
-        DatabaseMetaData catalogue = connection.getMetaData();
-        try (ResultSet row = schemasAreCatalogs() ? catalogue.getCatalogs() : catalogue.getSchemas()) {
+        DatabaseMetaData metadata = connection.getMetaData();
+        try (ResultSet row = schemasAreCatalogs() ? metadata.getCatalogs() : metadata.getSchemas()) {
             while (row.next()) {
                 if (schema.equalsIgnoreCase(row.getString(1))) {
                     return true;
@@ -61,12 +61,12 @@ class StandardDialect implements Dialect {
     }
 
     /** Whether dates and times are bound as strings. */
-    boolean takesTexts() {
+    boolean bindsTimesAsStrings() {
         return false;
     }
 
     /** Whether triggers observe each written row; true if that is unknown. */
-    boolean isWatched(Connection connection, String schema, String table) throws SQLException {
+    boolean mayHaveTriggers(Connection connection, String schema, String table) throws SQLException {
         return true;
     }
 
@@ -77,45 +77,45 @@ class StandardDialect implements Dialect {
 
     /** Upper-cases plain names if the database does so for unquoted ones, so that users need not quote them. */
     @Override
-    public final String named(String identifier) {
-        return capitals && PLAIN.matcher(identifier).matches() ? identifier.toUpperCase(Locale.ROOT) : identifier;
+    public final String nameFor(String identifier) {
+        return upperCaseIdentifiers && PLAIN.matcher(identifier).matches() ? identifier.toUpperCase(Locale.ROOT) : identifier;
     }
 
     @Override
-    public String declared(String type, Schema schema, int keys) {
-        return types.declared(type, schema, keys);
+    public String declaredType(String type, Schema schema, int keys) {
+        return types.declaredType(type, schema, keys);
     }
 
     @Override
-    public String create(TableName name, Map<String, String> columns, List<String> key) {
+    public String createTable(TableName name, Map<String, String> columns, List<String> key) {
         String declarations = columns.entrySet().stream()
                 .map(column -> TableName.quote(column.getKey()) + " " + column.getValue() + (key.contains(column.getKey()) ? " NOT NULL" : "")).collect(Collectors.joining(", "));
-        return "CREATE TABLE " + (name.schema() == null ? "" : TableName.quote(named(name.schema())) + ".") + TableName.quote(named(name.table())) + " (" + declarations
+        return "CREATE TABLE " + (name.schema() == null ? "" : TableName.quote(nameFor(name.schema())) + ".") + TableName.quote(nameFor(name.table())) + " (" + declarations
                 + (key.isEmpty() ? "" : ", PRIMARY KEY (" + TableName.quote(key) + ")") + ")";
     }
 
     @Override
-    public List<String> add(Table table, Map<String, String> columns) {
+    public List<String> addColumns(Table table, Map<String, String> columns) {
         return columns.entrySet().stream().map(column -> "ALTER TABLE " + table.name() + " ADD " + TableName.quote(column.getKey()) + " " + column.getValue()).toList();
     }
 
     @Override
     public final RowWriter writer(Shape shape) {
-        List<ColumnValue> values = shape.types().stream().map(type -> new ColumnValue(type, takesTexts(), zone)).toList();
+        List<ColumnValue> values = shape.types().stream().map(type -> new ColumnValue(type, bindsTimesAsStrings(), zone)).toList();
         if (shape.writesNothing()) {
-            return new PreparedRows(shape, values, null, null);
+            return new BatchRowWriter(shape, values, null, null);
         }
         if (shape.deletes()) {
-            return new PreparedRows(shape, values, command(shape, "DELETE FROM " + shape.table().name() + where(shape), shape.key()), null);
+            return new BatchRowWriter(shape, values, command(shape, "DELETE FROM " + shape.table().name() + where(shape), shape.key()), null);
         }
         if (shape.mode() == InsertMode.INSERT) {
-            return new PreparedRows(shape, values, insert(shape), null);
+            return new BatchRowWriter(shape, values, insert(shape), null);
         }
         if (shape.mode() == InsertMode.UPSERT) {
             String upsert = shape.updatesFirst() ? null : upsert(shape);
-            return upsert == null ? new PreparedRows(shape, values, update(shape), insert(shape)) : new PreparedRows(shape, values, command(shape, upsert, shape.columns()), null);
+            return upsert == null ? new BatchRowWriter(shape, values, update(shape), insert(shape)) : new BatchRowWriter(shape, values, command(shape, upsert, shape.columns()), null);
         }
-        return new PreparedRows(shape, values, update(shape), null);
+        return new BatchRowWriter(shape, values, update(shape), null);
     }
 
     /** @return a single upsert statement with a parameter per column; null if none is correct for the table */
@@ -142,7 +142,7 @@ class StandardDialect implements Dialect {
 
     private Command update(Shape shape) {
         // With only key columns, a no-op update still reveals whether the row exists.
-        List<String> changed = shape.changed().isEmpty() ? shape.key().subList(0, 1) : shape.changed();
+        List<String> changed = shape.updatedColumns().isEmpty() ? shape.key().subList(0, 1) : shape.updatedColumns();
         String assigned = changed.stream().map(column -> TableName.quote(column) + " = " + parameter(shape.table().columns().get(column))).collect(Collectors.joining(", "));
         return command(shape, "UPDATE " + shape.table().name() + " SET " + assigned + where(shape), Stream.concat(changed.stream(), shape.key().stream()).toList());
     }
@@ -161,17 +161,17 @@ class StandardDialect implements Dialect {
     }
 
     @Override
-    public Fault fault(SQLException refused) {
-        return Fault.of(refused.getSQLState(), null);
+    public Fault classify(SQLException e) {
+        return Fault.of(e.getSQLState(), null);
     }
 
     @Override
-    public Fault faultOfDefinition(SQLException refused) {
-        return Fault.ofDefinition(refused.getSQLState());
+    public Fault classifyDdl(SQLException e) {
+        return Fault.ofDefinition(e.getSQLState());
     }
 
     @Override
-    public final boolean isThereAlready(SQLException refused) {
-        return refused.getMessage() != null && THERE.matcher(refused.getMessage()).find();
+    public final boolean isAlreadyExists(SQLException e) {
+        return e.getMessage() != null && ALREADY_EXISTS.matcher(e.getMessage()).find();
     }
 }

@@ -18,14 +18,14 @@ import org.apache.kafka.connect.data.Schema;
  * @param maxPrecision    the maximum precision of a decimal
  * @param maxScale        the maximum scale of a decimal
  */
-record StandardTypes(Map<String, String> declarations, Map<String, String> ofKeys, int keyLength, int mostDigits, int mostScale) {
+record StandardTypes(Map<String, String> declarations, Map<String, String> keyDeclarations, int keyLength, int maxPrecision, int maxScale) {
 
-    private static final int LONGEST_KEY_COLUMN = 255;
-    private static final int LONGEST_TEXT = 4_000;
-    private static final int USUAL_DIGITS = 38;
+    private static final int MAX_KEY_COLUMN_LENGTH = 255;
+    private static final int MAX_TEXT_LENGTH = 4_000;
+    private static final int DEFAULT_PRECISION = 38;
 
     /** The JDBC types that can hold each PostgreSQL type, best first. */
-    private static final Map<String, List<Integer>> WANTED = Map.ofEntries(
+    private static final Map<String, List<Integer>> CANDIDATES = Map.ofEntries(
             Map.entry("smallint", List.of(Types.SMALLINT, Types.INTEGER, Types.NUMERIC)),
             Map.entry("integer", List.of(Types.INTEGER, Types.BIGINT, Types.NUMERIC)),
             Map.entry("bigint", List.of(Types.BIGINT, Types.NUMERIC)),
@@ -49,31 +49,31 @@ record StandardTypes(Map<String, String> declarations, Map<String, String> ofKey
                 sizes.putIfAbsent(row.getInt("DATA_TYPE"), row.getInt("PRECISION"));
             }
         }
-        int digits = Math.max(1, Math.min(USUAL_DIGITS, sizes.getOrDefault(Types.DECIMAL, USUAL_DIGITS)));
+        int digits = Math.max(1, Math.min(DEFAULT_PRECISION, sizes.getOrDefault(Types.DECIMAL, DEFAULT_PRECISION)));
         Map<String, String> declarations = new HashMap<>();
-        WANTED.forEach((type, wanted) -> wanted.stream().filter(names::containsKey).findFirst().ifPresent(found -> declarations.put(type, names.get(found)
-                + (found == Types.VARCHAR ? "(" + Math.min(LONGEST_TEXT, Math.max(1, sizes.get(found))) + ")" : ""))));
+        CANDIDATES.forEach((type, candidates) -> candidates.stream().filter(names::containsKey).findFirst().ifPresent(found -> declarations.put(type, names.get(found)
+                + (found == Types.VARCHAR ? "(" + Math.min(MAX_TEXT_LENGTH, Math.max(1, sizes.get(found))) + ")" : ""))));
         String text = names.getOrDefault(Types.VARCHAR, "VARCHAR");
-        return new StandardTypes(declarations, Map.of("text", text + "(%d)"), 3 * LONGEST_KEY_COLUMN, digits, digits / 2);
+        return new StandardTypes(declarations, Map.of("text", text + "(%d)"), 3 * MAX_KEY_COLUMN_LENGTH, digits, digits / 2);
     }
 
     /** @return the type to declare the column with; a text type if the database has no equivalent */
-    String declared(String type, Schema schema, int keys) {
+    String declaredType(String type, Schema schema, int keys) {
         String declared = declarations.getOrDefault(type, declarations.get("text"));
         if (type.equals("numeric") && !declared.contains("(")) {
             return declared + decimal(schema);
         }
         if (keys > 0) {
-            String inKey = ofKeys.getOrDefault(type, declarations.containsKey(type) ? declared : ofKeys.getOrDefault("text", declared));
-            return inKey.replace("%d", Integer.toString(Math.min(LONGEST_KEY_COLUMN, keyLength / keys)));
+            String inKey = keyDeclarations.getOrDefault(type, declarations.containsKey(type) ? declared : keyDeclarations.getOrDefault("text", declared));
+            return inKey.replace("%d", Integer.toString(Math.min(MAX_KEY_COLUMN_LENGTH, keyLength / keys)));
         }
         return declared;
     }
 
     private String decimal(Schema schema) {
         Map<String, String> parameters = schema == null || schema.parameters() == null ? Map.of() : schema.parameters();
-        int scale = Math.min(mostScale, Integer.parseInt(parameters.getOrDefault("scale", Integer.toString(mostScale))));
-        int digits = Math.min(mostDigits, Integer.parseInt(parameters.getOrDefault("connect.decimal.precision", Integer.toString(mostDigits))));
+        int scale = Math.min(maxScale, Integer.parseInt(parameters.getOrDefault("scale", Integer.toString(maxScale))));
+        int digits = Math.min(maxPrecision, Integer.parseInt(parameters.getOrDefault("connect.decimal.precision", Integer.toString(maxPrecision))));
         return "(" + Math.max(digits, scale) + ", " + scale + ")";
     }
 

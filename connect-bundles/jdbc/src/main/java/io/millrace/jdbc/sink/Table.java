@@ -13,7 +13,7 @@ import java.util.Map;
  * @param caseless the columns by lower-case name if the database is case-insensitive; otherwise empty
  * @param limits   the limits of the columns that can be widened
  */
-record Table(String name, Map<String, String> columns, Map<String, String> caseless, Map<String, Limit> limits, TableRules rules) {
+record Table(String name, Map<String, String> columns, Map<String, String> caseless, Map<String, ColumnLimit> limits, TableRules rules) {
 
     /** Creates a table whose column {@code ID} matches a field {@code id}. */
     static Table caseless(String name, Map<String, String> columns, TableRules rules) {
@@ -26,7 +26,7 @@ record Table(String name, Map<String, String> columns, Map<String, String> casel
      * @param storedName the field's name as the server stores it
      * @return the column, or null if there is none
      */
-    String column(String kept) {
-        return columns.containsKey(kept) ? kept : caseless.isEmpty() ? null : caseless.get(kept.toLowerCase(Locale.ROOT));
+    String column(String storedName) {
+        return columns.containsKey(storedName) ? storedName : caseless.isEmpty() ? null : caseless.get(storedName.toLowerCase(Locale.ROOT));
     }
 }

@@ -20,27 +20,27 @@ import java.util.Set;
  * @param indexesKnown    whether the indexes that {@code ON CONFLICT} may name are known
  * @param hasRewriteRules whether PostgreSQL has rules for the table's inserts or updates
  */
-record TableRules(Set<String> filled, Set<String> numbered, Set<String> fixed, Set<String> computed, Set<String> required, Set<String> exact,
-        List<Set<String>> unique, boolean watched, boolean conflicts, boolean rewritten) {
+record TableRules(Set<String> defaulted, Set<String> sequenced, Set<String> alwaysIdentity, Set<String> computed, Set<String> required, Set<String> exact,
+        List<Set<String>> unique, boolean mayHaveTriggers, boolean indexesKnown, boolean hasRewriteRules) {
 
     /** Creates an instance with empty column sets, to be filled by the caller. */
-    static TableRules empty(boolean watched, boolean conflicts) {
-        return empty(watched, conflicts, false);
+    static TableRules empty(boolean mayHaveTriggers, boolean indexesKnown) {
+        return empty(mayHaveTriggers, indexesKnown, false);
     }
 
-    static TableRules empty(boolean watched, boolean conflicts, boolean rewritten) {
-        return new TableRules(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new ArrayList<>(), watched, conflicts, rewritten);
+    static TableRules empty(boolean mayHaveTriggers, boolean indexesKnown, boolean hasRewriteRules) {
+        return new TableRules(new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new HashSet<>(), new ArrayList<>(), mayHaveTriggers, indexesKnown, hasRewriteRules);
     }
 
-    static void add(Set<String> names, String name, boolean belongs) {
-        if (belongs) {
+    static void add(Set<String> names, String name, boolean condition) {
+        if (condition) {
             names.add(name);
         }
     }
 
     /** Whether rows with different keys are independent, and no trigger sees a row that a later one overwrites. */
     boolean onlyKeyMatters(List<String> key) {
-        return !watched && isOnlyUnique(key);
+        return !mayHaveTriggers && isOnlyUnique(key);
     }
 
     /** Whether the key is the only unique constraint on which rows can conflict. */
@@ -50,6 +50,6 @@ record TableRules(Set<String> filled, Set<String> numbered, Set<String> fixed, S
 
     /** Whether {@code ON CONFLICT} may name the key. */
     boolean isUnique(List<String> key) {
-        return !conflicts || unique.stream().anyMatch(columns -> columns != null && columns.size() == key.size() && columns.containsAll(key));
+        return !indexesKnown || unique.stream().anyMatch(columns -> columns != null && columns.size() == key.size() && columns.containsAll(key));
     }
 }

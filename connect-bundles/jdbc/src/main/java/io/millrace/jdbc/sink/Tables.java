@@ -16,7 +16,7 @@ final class Tables {
     private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
     private final Dialect dialect;
-    private final Schemas schemas;
+    private final SchemaEvolver schemas;
     private final String format;
     private final boolean creates;
     private final boolean evolves;
@@ -28,13 +28,13 @@ final class Tables {
 
     Tables(SinkConfig config, Dialect dialect) {
         this.dialect = dialect;
-        schemas = new Schemas(dialect, config.insertMode() != SinkConfig.InsertMode.UPDATE && config.getList("fields.whitelist").isEmpty(),
+        schemas = new SchemaEvolver(dialect, config.insertMode() != SinkConfig.InsertMode.UPDATE && config.getList("fields.whitelist").isEmpty(),
                 new Unavailable(config.getString("unavailable.value.placeholder")));
         format = config.getString("table.name.format");
         creates = config.getBoolean("auto.create");
         evolves = config.getBoolean("auto.evolve");
         exactlyOnce = config.isExactlyOnce();
-        demands = config.demandsExactlyOnce();
+        demands = config.requiresExactlyOnce();
     }
 
     boolean creates() {
@@ -51,7 +51,7 @@ final class Tables {
     private List<TableName> names(String topic) {
         List<TableName> names = TableName.candidates(format, topic);
         TableName whole = names.getLast();
-        boolean cut = !dialect.kept(whole.table()).equals(whole.table());
+        boolean cut = !dialect.storedName(whole.table()).equals(whole.table());
         TableName other = cut ? byCutName.putIfAbsent(whole.quoted(), whole) : null;
         if (other != null && !other.equals(whole)) {
             throw new DataException("the tables " + other.table() + " and " + whole.table() + " would collide, because PostgreSQL truncates names to 63 bytes; "
@@ -82,7 +82,7 @@ final class Tables {
         for (int i = 0; i < names.size(); i++) {
             Table table = dialect.find(connection, names.get(i));
             if (table != null) {
-                String objection = i == 0 ? null : dialect.objection(connection, names.get(i));
+                String objection = i == 0 ? null : dialect.reasonNotToInfer(connection, names.get(i));
                 if (objection != null) {
                     throw new DataException("topic " + topic + " has no table of its own, and " + objection + "; set table.name.format to the intended table");
                 }
@@ -99,7 +99,7 @@ final class Tables {
 
     /** Rows that stay when their transaction is rolled back would be there twice. */
     private void demandTransactions(Connection connection, Table table) throws SQLException {
-        String mend = exactlyOnce ? dialect.untransactional(connection, table) : null;
+        String mend = exactlyOnce ? dialect.makeTransactionalSql(connection, table) : null;
         if (mend != null && demands) {
             throw new DataException("the table " + table.name() + " is not transactional, which " + SinkConfig.DELIVERY + "=exactly-once needs: " + mend
                     + ", or set " + SinkConfig.DELIVERY + "=at-least-once");
@@ -136,7 +136,7 @@ final class Tables {
 
     /** Whether rows have what could get a column. */
     boolean isTooNarrow(Table table, List<Row> rows) {
-        return evolves && schemas.lacks(table, rows);
+        return evolves && schemas.needsChange(table, rows);
     }
 
     /** The table with columns for all that the rows have, as far as the options and the server allow to add some. */
@@ -173,10 +173,10 @@ final class Tables {
         } catch (SQLException e) {
             connection.rollback();
             // Another task was faster.
-            if (dialect.isThereAlready(e)) {
+            if (dialect.isAlreadyExists(e)) {
                 return true;
             }
-            if (dialect.faultOfDefinition(e) == Fault.SERVER) {
+            if (dialect.classifyDdl(e) == Fault.SERVER) {
                 throw e;
             }
             throw new DataException("the table cannot be created or altered for the topic: " + e.getMessage(), e);

@@ -14,7 +14,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 /** Decides what a captured {@code TRUNCATE} does to the table of its topic. Not thread-safe. */
 final class Truncations {
 
-    private static final int MOST_WARNINGS = 50;
+    private static final int MAX_WARNINGS = 50;
 
     private final boolean enabled;
     private final ToIntFunction<String> partitionCounts;
@@ -31,7 +31,7 @@ final class Truncations {
      */
     Row read(SinkRecord record) {
         if (!enabled) {
-            if (ignored.size() < MOST_WARNINGS) {
+            if (ignored.size() < MAX_WARNINGS) {
                 ignored.add(record.topic());
             }
             return null;
@@ -63,7 +63,7 @@ final class Truncations {
         }
 
         @Override
-        public void write(Connection connection, List<Run> runs, int mostRows) throws SQLException {
+        public void write(Connection connection, List<Run> runs, int maxRows) throws SQLException {
             try (Statement statement = connection.createStatement()) {
                 statement.execute(dialect.deleteAll(connection, table));
             }

@@ -12,8 +12,8 @@ final class CommitDelay {
 
     private final long delayNanos;
     /** For each poll, the time by which the transactions open at that poll have ended. */
-    private final Map<String, Long> ends = new TreeMap<>();
-    private long looks;
+    private final Map<String, Long> deadlines = new TreeMap<>();
+    private long polls;
 
     CommitDelay(long delayMs) {
         this.delayNanos = delayMs * 1_000_000;
@@ -24,16 +24,16 @@ final class CommitDelay {
         if (delayNanos == 0) {
             return Map.of();
         }
-        String name = "poll " + looks++;
-        ends.put(name, nowNanos + delayNanos);
+        String name = "poll " + polls++;
+        deadlines.put(name, nowNanos + delayNanos);
         return Map.of(name, "transactions younger than " + delayNanos / 1_000_000 + " ms");
     }
 
     /** Returns the entries whose transactions may still be open. */
     Map<String, String> running(long nowNanos) {
-        ends.values().removeIf(end -> end - nowNanos <= 0);
+        deadlines.values().removeIf(end -> end - nowNanos <= 0);
         Map<String, String> running = new TreeMap<>();
-        ends.keySet().forEach(name -> running.put(name, "transactions that may still be open"));
+        deadlines.keySet().forEach(name -> running.put(name, "transactions that may still be open"));
         return running;
     }
 }

@@ -9,7 +9,7 @@ record Condition(String sql, List<Parameter> parameters) {
     static final Condition NONE = new Condition("", List.of());
 
     /** @param value in the format stored in offsets */
-    record Parameter(Key key, String value) {}
+    record Parameter(SortKey key, String value) {}
 
     static Condition of(String sql) {
         return new Condition(sql, List.of());

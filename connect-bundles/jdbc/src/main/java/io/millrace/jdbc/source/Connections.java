@@ -10,5 +10,5 @@ public interface Connections {
     Connection open() throws SQLException;
 
     /** Returns the URL without credentials, safe to display. */
-    String address();
+    String redactedUrl();
 }

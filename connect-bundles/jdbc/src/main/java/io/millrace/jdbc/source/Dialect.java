@@ -1,8 +1,8 @@
 package io.millrace.jdbc.source;
 
-import io.millrace.jdbc.form.ColumnForm;
-import io.millrace.jdbc.form.StandardForms;
-import io.millrace.jdbc.form.WallClock;
+import io.millrace.jdbc.form.ColumnMapping;
+import io.millrace.jdbc.form.StandardMappings;
+import io.millrace.jdbc.form.LocalTimestamps;
 import io.millrace.jdbc.source.Condition.Parameter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -30,11 +30,11 @@ import java.util.stream.Collectors;
 /** The source's queries for any database, using standard SQL and JDBC metadata. */
 class Dialect {
 
-    private static final Set<String> LIMITING = Set.of("PostgreSQL", "MySQL", "MariaDB", "SQLite", "H2");
+    private static final Set<String> SUPPORTS_LIMIT = Set.of("PostgreSQL", "MySQL", "MariaDB", "SQLite", "H2");
 
     private final String quote;
     private final CommitDelay delay;
-    private final boolean limits;
+    private final boolean supportsLimit;
     private final boolean sortsEnumsByIndex;
     final SourceConfig config;
 
@@ -42,11 +42,11 @@ class Dialect {
         this.quote = connection.getMetaData().getIdentifierQuoteString().strip();
         this.config = config;
         String product = connection.getMetaData().getDatabaseProductName();
-        this.limits = LIMITING.contains(product);
+        this.supportsLimit = SUPPORTS_LIMIT.contains(product);
         this.sortsEnumsByIndex = product.equals("MySQL") || product.equals("MariaDB");
         // SQLite has one writer at a time, so ids are committed in order.
-        boolean inTurn = product.equals("SQLite") && !config.mode().hasTime();
-        this.delay = new CommitDelay(inTurn ? 0 : config.getLong(SourceConfig.COMMIT_DELAY));
+        boolean commitsInOrder = product.equals("SQLite") && !config.mode().usesTimestamp();
+        this.delay = new CommitDelay(commitsInOrder ? 0 : config.getLong(SourceConfig.COMMIT_DELAY));
     }
 
     static Dialect of(Connection connection, SourceConfig config) throws SQLException {
@@ -63,7 +63,7 @@ class Dialect {
     }
 
     /** @return why the column's values may not increase monotonically, and the fix; null if no cause is known */
-    String disorder(Connection connection, TableId table, Key number) throws SQLException {
+    String orderingProblem(Connection connection, TableId table, SortKey number) throws SQLException {
         return null;
     }
 
@@ -78,14 +78,14 @@ class Dialect {
     /** Lists the readable tables of the configured types, schemas and catalogs. */
     List<TableId> tables(Connection connection) throws SQLException {
         List<TableId> tables = new ArrayList<>();
-        DatabaseMetaData catalogue = connection.getMetaData();
+        DatabaseMetaData metadata = connection.getMetaData();
         // H2 and others use this name for a plain table.
         List<String> types = new ArrayList<>(config.getList("table.types"));
         if (types.contains("TABLE")) {
             types.add("BASE TABLE");
         }
         String catalog = config.getString("catalog.pattern") == null ? connection.getCatalog() : config.getString("catalog.pattern");
-        try (ResultSet row = catalogue.getTables(catalog, config.getString("schema.pattern"), "%", types.toArray(String[]::new))) {
+        try (ResultSet row = metadata.getTables(catalog, config.getString("schema.pattern"), "%", types.toArray(String[]::new))) {
             while (row.next()) {
                 String schema = row.getString("TABLE_SCHEM");
                 if (!"INFORMATION_SCHEMA".equalsIgnoreCase(schema)) {
@@ -107,7 +107,7 @@ class Dialect {
     }
 
     /** Returns the leading column or expression of each index. */
-    final List<String> indexed(Connection connection, TableId table) throws SQLException {
+    final List<String> leadingIndexColumns(Connection connection, TableId table) throws SQLException {
         List<String> columns = new ArrayList<>();
         try (ResultSet row = connection.getMetaData().getIndexInfo(table.catalog(), table.schema(), table.table(), false, true)) {
             while (row.next()) {
@@ -120,12 +120,12 @@ class Dialect {
     }
 
     /** @param count the number of result columns that belong to the table */
-    List<ColumnForm> forms(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
-        return StandardForms.of(result, count);
+    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
+        return StandardMappings.of(result, count);
     }
 
     /** @return the column as an expression that is sorted in the same order as it is compared */
-    final String ordered(Connection connection, TableId table, String column) throws SQLException {
+    final String sortExpression(Connection connection, TableId table, String column) throws SQLException {
         String plain = "r." + quoted(column);
         if (table == null || !sortsEnumsByIndex) {
             return plain;
@@ -142,14 +142,14 @@ class Dialect {
     }
 
     /** Returns the select-list expression from which {@link #read} reads the key. */
-    String selected(Key key) {
+    String selectExpression(SortKey key) {
         return key.expression();
     }
 
     /** Reads a key's value in the format that offsets store and {@link #bind} accepts. */
-    String read(ResultSet row, int column, Key key) throws SQLException {
+    String read(ResultSet row, int column, SortKey key) throws SQLException {
         return switch (key.jdbcType()) {
-            case Types.TIMESTAMP -> Objects.toString(WallClock.read(row, column), null);
+            case Types.TIMESTAMP -> Objects.toString(LocalTimestamps.read(row, column), null);
             case Types.TIMESTAMP_WITH_TIMEZONE -> Objects.toString(row.getObject(column, OffsetDateTime.class), null);
             case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB, Types.BIT -> key.isBinary() ? BinaryPosition.of(row.getBytes(column)) : row.getString(column);
             case Types.REAL -> {
@@ -172,7 +172,7 @@ class Dialect {
             return;
         }
         switch (parameter.key().jdbcType()) {
-            case Types.TIMESTAMP -> WallClock.bind(statement, index, LocalDateTime.parse(parameter.value()));
+            case Types.TIMESTAMP -> LocalTimestamps.bind(statement, index, LocalDateTime.parse(parameter.value()));
             case Types.TIMESTAMP_WITH_TIMEZONE -> {
                 // Earlier releases stored such a position in the JVM's time zone, without an offset.
                 TemporalAccessor time = DateTimeFormatter.ISO_DATE_TIME.parseBest(parameter.value(), OffsetDateTime::from, LocalDateTime::from);
@@ -183,43 +183,43 @@ class Dialect {
         }
     }
 
-    String parameter(Key key) {
+    String parameter(SortKey key) {
         return "?";
     }
 
     /** Matches the rows after a position, which may have fewer columns than the sort key. */
-    Condition behind(List<Key> keys, List<String> position) {
+    Condition after(List<SortKey> keys, List<String> position) {
         List<Parameter> parameters = new ArrayList<>();
-        List<String> ways = new ArrayList<>();
+        List<String> alternatives = new ArrayList<>();
         for (int last = 0; last < position.size(); last++) {
             List<String> compared = new ArrayList<>();
             for (int i = 0; i <= last; i++) {
                 compared.add(keys.get(i).expression() + (i < last ? " = " : " > ") + parameter(keys.get(i)));
                 parameters.add(new Parameter(keys.get(i), position.get(i)));
             }
-            ways.add(String.join(" AND ", compared));
+            alternatives.add(String.join(" AND ", compared));
         }
-        return new Condition(ways.stream().collect(Collectors.joining(" OR ", "(", ")")), parameters);
+        return new Condition(alternatives.stream().collect(Collectors.joining(" OR ", "(", ")")), parameters);
     }
 
     /** Matches past timestamps. A future one would hide all earlier rows, and more rows may get the current one. */
-    Condition past(Key time) {
+    Condition inThePast(SortKey time) {
         Instant latest = Instant.now().minusMillis(delayMs(time));
-        return new Condition(time.expression() + " <= " + parameter(time), List.of(new Parameter(time, text(latest, time))));
+        return new Condition(time.expression() + " <= " + parameter(time), List.of(new Parameter(time, formatInstant(latest, time))));
     }
 
-    final long delayMs(Key time) {
-        return Math.max(time.lastsMs(), config.getLong("timestamp.delay.interval.ms"));
+    final long delayMs(SortKey time) {
+        return Math.max(time.resolutionMs(), config.getLong("timestamp.delay.interval.ms"));
     }
 
     /** Formats an instant as offsets store it. */
-    String text(Instant time, Key key) {
+    String formatInstant(Instant time, SortKey key) {
         return key.jdbcType() == Types.TIMESTAMP_WITH_TIMEZONE ? time.toString() : time.atZone(config.zone()).toLocalDateTime().toString();
     }
 
     /** Returns a {@code LIMIT} clause, or an empty string if the database may not support one. */
     final String limit(int rows) {
-        return limits ? " LIMIT " + rows : "";
+        return supportsLimit ? " LIMIT " + rows : "";
     }
 
     /**

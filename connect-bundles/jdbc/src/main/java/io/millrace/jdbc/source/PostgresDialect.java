@@ -1,7 +1,7 @@
 package io.millrace.jdbc.source;
 
-import io.millrace.jdbc.form.ColumnForm;
-import io.millrace.jdbc.form.PostgresForms;
+import io.millrace.jdbc.form.ColumnMapping;
+import io.millrace.jdbc.form.PostgresMappings;
 import io.millrace.jdbc.source.Condition.Parameter;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 final class PostgresDialect extends Dialect {
 
     /** A transaction gets its timestamp shortly before it is listed as running; longer before on a busy machine. */
-    private static final long SETTLED_MS = 500;
+    private static final long VISIBILITY_MARGIN_MS = 500;
 
     private static final String TABLES = """
             SELECT nspname, relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
@@ -37,7 +37,7 @@ final class PostgresDialect extends Dialect {
             SELECT attname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = to_regclass(?) AND attnum > 0 AND greatest(attndims, typndims) > 1""";
 
     /** Finds a column's sequences ({@code serial}, identity or any other default) that cache values per session. */
-    private static final String BLOCKS = """
+    private static final String CACHED_SEQUENCES = """
             SELECT seqrelid::regclass::text, seqcache FROM pg_attribute LEFT JOIN pg_attrdef a ON adrelid = attrelid AND adnum = attnum
             JOIN pg_depend d ON refclassid = 'pg_class'::regclass AND (classid = 'pg_attrdef'::regclass AND objid = a.oid
               OR classid = 'pg_class'::regclass AND refobjid = attrelid AND refobjsubid = attnum AND deptype = 'i')
@@ -48,7 +48,7 @@ final class PostgresDialect extends Dialect {
      * the tables under a view, a partition's parent tables, and sequences owned by these tables or by none. An INSERT
      * locks its table before it takes a sequence value, and {@code nextval} locks its sequence.
      */
-    private static final String WRITERS_HERE = """
+    private static final String TABLE_WRITERS = """
             WITH RECURSIVE held AS MATERIALIZED (
                 SELECT relation, mode, virtualtransaction, pid FROM pg_locks WHERE locktype = 'relation' AND granted AND relation >= 16384
                   AND database = (SELECT oid FROM pg_database WHERE datname = current_database())),
@@ -89,8 +89,8 @@ final class PostgresDialect extends Dialect {
     }
 
     @Override
-    String disorder(Connection connection, TableId table, Key number) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(BLOCKS)) {
+    String orderingProblem(Connection connection, TableId table, SortKey number) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(CACHED_SEQUENCES)) {
             query.setString(1, quoted(table));
             query.setString(2, number.name());
             try (ResultSet row = query.executeQuery()) {
@@ -116,28 +116,28 @@ final class PostgresDialect extends Dialect {
     }
 
     @Override
-    List<ColumnForm> forms(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
-        Set<String> texts = new HashSet<>();
+    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
+        Set<String> textColumns = new HashSet<>();
         if (table != null) {
             try (PreparedStatement query = connection.prepareStatement(DIMENSIONS)) {
                 query.setString(1, quoted(table));
                 try (ResultSet row = query.executeQuery()) {
                     while (row.next()) {
-                        texts.add(row.getString(1));
+                        textColumns.add(row.getString(1));
                     }
                 }
             }
         }
-        return PostgresForms.of(connection, result, count, texts);
+        return PostgresMappings.of(connection, result, count, textColumns);
     }
 
     @Override
-    String selected(Key key) {
+    String selectExpression(SortKey key) {
         return "(" + key.expression() + ")::text";
     }
 
     @Override
-    String read(ResultSet row, int column, Key key) throws SQLException {
+    String read(ResultSet row, int column, SortKey key) throws SQLException {
         return row.getString(column);
     }
 
@@ -147,7 +147,7 @@ final class PostgresDialect extends Dialect {
     }
 
     @Override
-    String parameter(Key key) {
+    String parameter(SortKey key) {
         String type = switch (key.type()) {
             case "smallserial", "serial", "bigserial" -> "int8";
             default -> key.type();
@@ -157,29 +157,29 @@ final class PostgresDialect extends Dialect {
 
     /** Uses a single row comparison, which an index on the same columns can serve directly. */
     @Override
-    Condition behind(List<Key> keys, List<String> position) {
+    Condition after(List<SortKey> keys, List<String> position) {
         List<Parameter> parameters = new ArrayList<>();
         for (int i = 0; i < position.size(); i++) {
             parameters.add(new Parameter(keys.get(i), position.get(i)));
         }
-        return new Condition(parameters.stream().map(one -> one.key().expression()).collect(Collectors.joining(", ", "(", ")")) + " > "
-                + parameters.stream().map(one -> parameter(one.key())).collect(Collectors.joining(", ", "(", ")")), parameters);
+        return new Condition(parameters.stream().map(item -> item.key().expression()).collect(Collectors.joining(", ", "(", ")")) + " > "
+                + parameters.stream().map(item -> parameter(item.key())).collect(Collectors.joining(", ", "(", ")")), parameters);
     }
 
     @Override
-    Condition past(Key time) {
-        String latest = "now() - interval '" + (SETTLED_MS + delayMs(time)) + " ms'";
+    Condition inThePast(SortKey time) {
+        String latest = "now() - interval '" + (VISIBILITY_MARGIN_MS + delayMs(time)) + " ms'";
         return Condition.of(time.expression() + " <= " + (time.type().equals("timestamptz") ? latest : "(" + latest + ") AT TIME ZONE '" + config.zone().getId() + "'"));
     }
 
     @Override
-    String text(Instant time, Key key) {
+    String formatInstant(Instant time, SortKey key) {
         return time.atZone(key.type().equals("timestamptz") ? ZoneOffset.UTC : config.zone()).toLocalDateTime() + (key.type().equals("timestamptz") ? "Z" : "");
     }
 
     @Override
     Map<String, String> writers(Connection connection) throws SQLException {
-        return transactions(connection, config.mode().hasTime() ? ALL_WRITERS : WRITERS_HERE);
+        return transactions(connection, config.mode().usesTimestamp() ? ALL_WRITERS : TABLE_WRITERS);
     }
 
     @Override

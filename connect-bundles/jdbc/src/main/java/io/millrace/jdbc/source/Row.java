@@ -1,6 +1,6 @@
 package io.millrace.jdbc.source;
 
-import io.millrace.jdbc.form.RowForm;
+import io.millrace.jdbc.form.RowConverter;
 import java.util.List;
 
 /**
@@ -8,4 +8,4 @@ import java.util.List;
  *
  * @param position its sort key values, in the format stored in offsets
  */
-record Row(RowForm.Converted converted, List<String> position) {}
+record Row(RowConverter.Converted converted, List<String> position) {}

@@ -1,7 +1,7 @@
 package io.millrace.jdbc.source;
 
-import io.millrace.jdbc.form.Choice;
-import io.millrace.jdbc.form.TimeZoneName;
+import io.millrace.jdbc.form.EnumSetting;
+import io.millrace.jdbc.form.TimeZoneValidator;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,11 +25,11 @@ public final class SourceConfig extends AbstractConfig {
     enum Mode {
         BULK, INCREMENTING, TIMESTAMP, TIMESTAMP_INCREMENTING;
 
-        boolean hasTime() {
+        boolean usesTimestamp() {
             return this == TIMESTAMP || this == TIMESTAMP_INCREMENTING;
         }
 
-        boolean hasNumber() {
+        boolean usesIncrementing() {
             return this == INCREMENTING || this == TIMESTAMP_INCREMENTING;
         }
 
@@ -44,8 +44,8 @@ public final class SourceConfig extends AbstractConfig {
 
     public static final String URL = "connection.url";
     static final String MODE = "mode";
-    static final String NUMBER_COLUMN = "incrementing.column.name";
-    static final String TIME_COLUMNS = "timestamp.column.name";
+    static final String INCREMENTING_COLUMN = "incrementing.column.name";
+    static final String TIMESTAMP_COLUMNS = "timestamp.column.name";
     static final String QUERY = "query";
     static final String WHITELIST = "table.whitelist";
     static final String BLACKLIST = "table.blacklist";
@@ -59,12 +59,12 @@ public final class SourceConfig extends AbstractConfig {
             .define(URL, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "JDBC URL of the database: jdbc:postgresql://host:port/database")
             .define("connection.user", Type.STRING, "", Importance.HIGH, "User name")
             .define("connection.password", Type.PASSWORD, "", Importance.HIGH, "Password")
-            .define(Choice.option(MODE, ConfigDef.NO_DEFAULT_VALUE, Arrays.stream(Mode.values()).map(Mode::toString).toList(), new KnownMode(), Importance.HIGH,
+            .define(EnumSetting.define(MODE, ConfigDef.NO_DEFAULT_VALUE, Arrays.stream(Mode.values()).map(Mode::toString).toList(), new ModeValidator(), Importance.HIGH,
                     "Which rows each poll reads: those with a higher id (incrementing), a later timestamp (timestamp), either (timestamp+incrementing), or all rows (bulk)"))
             .define(PREFIX, Type.STRING, ConfigDef.NO_DEFAULT_VALUE, Importance.HIGH, "Prefix that is prepended to a table's name to form its topic; for a query, the full topic name")
-            .define(NUMBER_COLUMN, Type.STRING, "", Importance.MEDIUM, "Numeric column that increases with each row; if empty, the primary key")
+            .define(INCREMENTING_COLUMN, Type.STRING, "", Importance.MEDIUM, "Numeric column that increases with each row; if empty, the primary key")
             .define("incrementing.initial", Type.LONG, null, Importance.LOW, "Start after this value; if unset, start with the first row")
-            .define(TIME_COLUMNS, Type.LIST, List.of(), Importance.MEDIUM, "Column with the time of a row's last change; if several are listed, the first that is not NULL is used")
+            .define(TIMESTAMP_COLUMNS, Type.LIST, List.of(), Importance.MEDIUM, "Column with the time of a row's last change; if several are listed, the first that is not NULL is used")
             .define("timestamp.initial", Type.LONG, null, Importance.LOW, "Start after this time, in epoch milliseconds; -1 for now; if unset, start with the first row")
             .define("timestamp.initial.ms", Type.LONG, null, Importance.LOW, "Alias of timestamp.initial")
             .define("timestamp.delay.interval.ms", Type.LONG, 0L, Range.atLeast(0), Importance.LOW,
@@ -75,8 +75,8 @@ public final class SourceConfig extends AbstractConfig {
             .define(QUERY, Type.STRING, "", Importance.MEDIUM, "Read this SELECT instead of tables")
             .define(WHITELIST, Type.LIST, List.of(), Importance.MEDIUM, "Tables to read, as table or schema.table; if empty, all tables")
             .define(BLACKLIST, Type.LIST, List.of(), Importance.MEDIUM, "Tables to exclude")
-            .define(INCLUDE, Type.LIST, List.of(), new Patterns(), Importance.MEDIUM, "Regular expressions for the schema.table of tables to read")
-            .define(EXCLUDE, Type.LIST, List.of(), new Patterns(), Importance.MEDIUM, "Regular expressions for the schema.table of tables to exclude")
+            .define(INCLUDE, Type.LIST, List.of(), new RegexListValidator(), Importance.MEDIUM, "Regular expressions for the schema.table of tables to read")
+            .define(EXCLUDE, Type.LIST, List.of(), new RegexListValidator(), Importance.MEDIUM, "Regular expressions for the schema.table of tables to exclude")
             .define("table.types", Type.LIST, List.of("TABLE"), Importance.LOW, "Table types to read: TABLE, VIEW, MATERIALIZED VIEW, FOREIGN TABLE, or the database's own type names")
             .define("schema.pattern", Type.STRING, null, Importance.LOW, "Pattern for the schemas whose tables are read, where % matches any characters; if empty, all schemas")
             .define("catalog.pattern", Type.STRING, null, Importance.LOW, "Catalog whose tables are read, for databases that have several")
@@ -85,7 +85,7 @@ public final class SourceConfig extends AbstractConfig {
             .define("batch.max.rows", Type.INT, 1_000, Range.between(1, 1_000_000), Importance.MEDIUM, "Maximum number of rows of one table per transaction")
             .define(RANGES, Type.INT, 2, Range.between(0, 64), Importance.LOW,
                     "Number of key ranges of a large table that are read in parallel, each on its own connection; 0 reads pages sequentially")
-            .define("db.timezone", Type.STRING, "UTC", new TimeZoneName(), Importance.LOW, "Time zone assumed for columns without a time zone");
+            .define("db.timezone", Type.STRING, "UTC", new TimeZoneValidator(), Importance.LOW, "Time zone assumed for columns without a time zone");
 
     public SourceConfig(Map<String, String> properties) {
         super(DEFINITION, properties, false);
@@ -102,17 +102,17 @@ public final class SourceConfig extends AbstractConfig {
     /** @return the conflicts between settings, by setting name */
     public Map<String, String> problems() {
         Map<String, String> problems = new HashMap<>();
-        if (mode().hasTime() && getList(TIME_COLUMNS).isEmpty()) {
-            problems.put(TIME_COLUMNS, "mode=" + mode() + " needs the column with the time of a row's last change");
+        if (mode().usesTimestamp() && getList(TIMESTAMP_COLUMNS).isEmpty()) {
+            problems.put(TIMESTAMP_COLUMNS, "mode=" + mode() + " needs the column with the time of a row's last change");
         }
         if (hasQuery()) {
-            Stream.of(WHITELIST, BLACKLIST, INCLUDE, EXCLUDE).filter(option -> !getList(option).isEmpty())
-                    .forEach(option -> problems.put(option, "a query cannot be combined with a table filter; remove " + option + " or " + QUERY));
+            Stream.of(WHITELIST, BLACKLIST, INCLUDE, EXCLUDE).filter(setting -> !getList(setting).isEmpty())
+                    .forEach(setting -> problems.put(setting, "a query cannot be combined with a table filter; remove " + setting + " or " + QUERY));
             if (getString(PREFIX).isEmpty()) {
                 problems.put(PREFIX, "a query writes to the topic named by " + PREFIX + ", which is empty; set it");
             }
-            if (mode().hasNumber() && getString(NUMBER_COLUMN).isEmpty()) {
-                problems.put(NUMBER_COLUMN, "mode=" + mode() + " with a query needs the name of the incrementing column");
+            if (mode().usesIncrementing() && getString(INCREMENTING_COLUMN).isEmpty()) {
+                problems.put(INCREMENTING_COLUMN, "mode=" + mode() + " with a query needs the name of the incrementing column");
             }
         }
         return problems;
@@ -143,7 +143,7 @@ public final class SourceConfig extends AbstractConfig {
         return ZoneId.of(getString("db.timezone"));
     }
 
-    private static final class KnownMode implements ConfigDef.Validator {
+    private static final class ModeValidator implements ConfigDef.Validator {
 
         @Override
         public void ensureValid(String name, Object value) {
@@ -158,7 +158,7 @@ public final class SourceConfig extends AbstractConfig {
         }
     }
 
-    private static final class Patterns implements ConfigDef.Validator {
+    private static final class RegexListValidator implements ConfigDef.Validator {
 
         @Override
         public void ensureValid(String name, Object value) {

@@ -1,7 +1,7 @@
 package io.millrace.jdbc.source;
 
-import io.millrace.jdbc.form.ColumnForm;
-import io.millrace.jdbc.form.SqliteForms;
+import io.millrace.jdbc.form.ColumnMapping;
+import io.millrace.jdbc.form.SqliteMappings;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,19 +17,19 @@ import java.util.Locale;
 /** SQLite, which types values rather than columns. Times are compared as {@code CURRENT_TIMESTAMP} strings. */
 final class SqliteDialect extends Dialect {
 
-    private static final DateTimeFormatter WRITTEN = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
     SqliteDialect(Connection connection, SourceConfig config) throws SQLException {
         super(connection, config);
     }
 
     @Override
-    List<ColumnForm> forms(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
-        return SqliteForms.of(result, count);
+    List<ColumnMapping> mappings(Connection connection, ResultSetMetaData result, int count, TableId table) throws SQLException {
+        return SqliteMappings.of(result, count);
     }
 
     @Override
-    String read(ResultSet row, int column, Key key) throws SQLException {
+    String read(ResultSet row, int column, SortKey key) throws SQLException {
         return row.getString(column);
     }
 
@@ -47,7 +47,7 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    String text(Instant time, Key key) {
-        return WRITTEN.format(time.atOffset(ZoneOffset.UTC));
+    String formatInstant(Instant time, SortKey key) {
+        return TIMESTAMP_FORMAT.format(time.atOffset(ZoneOffset.UTC));
     }
 }

@@ -20,18 +20,18 @@ record TableId(String catalog, String schema, String table) implements Comparabl
     }
 
     /** Returns the schema or catalog that qualifies the table's name. */
-    String space() {
+    String qualifier() {
         return schema != null ? schema : catalog;
     }
 
     /** Encodes several table names as one setting value. */
     static String join(List<TableId> tables) {
-        return tables.stream().map(one -> encoded(one.catalog) + "." + encoded(one.schema) + "." + encoded(one.table)).collect(Collectors.joining(","));
+        return tables.stream().map(item -> encoded(item.catalog) + "." + encoded(item.schema) + "." + encoded(item.table)).collect(Collectors.joining(","));
     }
 
     static List<TableId> split(String setting) {
-        return setting.isEmpty() ? List.of() : Arrays.stream(setting.split(",")).map(one -> {
-            String[] parts = one.split("\\.", -1);
+        return setting.isEmpty() ? List.of() : Arrays.stream(setting.split(",")).map(item -> {
+            String[] parts = item.split("\\.", -1);
             return new TableId(decoded(parts[0]), decoded(parts[1]), decoded(parts[2]));
         }).toList();
     }
@@ -51,6 +51,6 @@ record TableId(String catalog, String schema, String table) implements Comparabl
 
     @Override
     public String toString() {
-        return space() == null ? table : space() + "." + table;
+        return qualifier() == null ? table : qualifier() + "." + table;
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.jdbc.source;
 
-import io.millrace.jdbc.form.RowForm;
+import io.millrace.jdbc.form.RowConverter;
 import io.millrace.jdbc.source.SourceConfig.Mode;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -23,20 +23,20 @@ import org.slf4j.LoggerFactory;
 final class TableReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableReader.class);
-    private static final long WRITERS_MS = 50;
-    private static final long LONG_WAIT_MS = 30_000;
+    private static final long WRITER_POLL_INTERVAL_MS = 50;
+    private static final long WAIT_WARNING_MS = 30_000;
 
     private final SourceConfig config;
     private final Origin origin;
     private final Connections connections;
-    private final Semaphore turn;
+    private final Semaphore readAheadPermit;
     /** The last position read on a previous connection, as an offset; null if there is none. */
     private Map<String, ?> offset;
     /** Null until connected. Rebuilt after a reconnect, because the table may have changed. */
-    private Plan plan;
-    private Pages pages;
+    private ReadPlan plan;
+    private PageReader pages;
     /** Written by the polling thread; other threads use it to abort. */
-    private volatile Ahead ahead;
+    private volatile ReadAhead readAhead;
     private Progress<List<String>> progress;
     private long pauseMs;
     private long waitedMs;
@@ -45,12 +45,12 @@ final class TableReader {
      * @param offset the last committed offset; null if there is none
      * @param readAheadPermit required to read ahead
      */
-    TableReader(SourceConfig config, Origin origin, Map<String, Object> offset, Connections connections, Semaphore turn) {
+    TableReader(SourceConfig config, Origin origin, Map<String, Object> offset, Connections connections, Semaphore readAheadPermit) {
         this.config = config;
         this.origin = origin;
         this.offset = offset;
         this.connections = connections;
-        this.turn = turn;
+        this.readAheadPermit = readAheadPermit;
     }
 
     Origin origin() {
@@ -64,9 +64,9 @@ final class TableReader {
 
     /** Aborts running prefetches; called from another thread. */
     void abort() {
-        Ahead reading = ahead;
-        if (reading != null) {
-            reading.abort();
+        ReadAhead current = readAhead;
+        if (current != null) {
+            current.abort();
         }
     }
 
@@ -74,7 +74,7 @@ final class TableReader {
     void disconnected() {
         if (plan != null) {
             pages.close();
-            ahead.close();
+            readAhead.close();
             offset = offset(progress.after());
             plan = null;
         }
@@ -84,43 +84,43 @@ final class TableReader {
     List<SourceRecord> step(Connection connection, Dialect dialect) throws SQLException {
         pauseMs = config.getLong("poll.interval.ms");
         if (plan == null) {
-            begin(connection, dialect);
+            initialize(connection, dialect);
         }
         if (config.mode() == Mode.BULK) {
-            return page(connection, dialect, Condition.NONE);
+            return readPage(connection, dialect, Condition.NONE);
         }
-        if (progress.step() == Progress.Step.FIND_BOUND && !progress.bound(highest(connection, dialect))) {
+        if (progress.step() == Progress.Step.FIND_BOUND && !progress.bound(highestKey(connection, dialect))) {
             return List.of();
         }
         if (progress.step() == Progress.Step.FIND_WRITERS) {
             Map<String, String> writers = progress.awaited().isEmpty() ? dialect.writers(connection) : dialect.running(connection);
             if (!progress.writers(writers.keySet())) {
-                await(writers);
+                waitForWriters(writers);
                 return List.of();
             }
             waitedMs = 0;
         }
-        Key first = plan.keys().getFirst();
-        return page(connection, dialect, new Condition(first.expression() + " <= " + dialect.parameter(first),
+        SortKey first = plan.keys().getFirst();
+        return readPage(connection, dialect, new Condition(first.expression() + " <= " + dialect.parameter(first),
                 List.of(new Condition.Parameter(first, progress.bound().getFirst()))));
     }
 
-    private void begin(Connection connection, Dialect dialect) throws SQLException {
-        Plan made = Plan.of(connection, dialect, config, origin);
-        List<String> after = stored(made);
+    private void initialize(Connection connection, Dialect dialect) throws SQLException {
+        ReadPlan newPlan = ReadPlan.of(connection, dialect, config, origin);
+        List<String> after = storedPosition(newPlan);
         if (after == null) {
-            after = initial(made, dialect);
+            after = initialPosition(newPlan, dialect);
         }
         LOG.info("reading {} {}", origin, after == null ? "from the first row" : "after position " + String.join(", ", after));
-        plan = made;
-        pages = new Pages(config, origin, made, dialect, connections);
-        ahead = new Ahead(config, origin, made, connections, turn);
+        plan = newPlan;
+        pages = new PageReader(config, origin, newPlan, dialect, connections);
+        readAhead = new ReadAhead(config, origin, newPlan, connections, readAheadPermit);
         progress = new Progress<>(after);
     }
 
     /** @return null if there is no offset or it has other sort keys, in which case unread rows could be anywhere */
-    private List<String> stored(Plan made) {
-        List<String> names = made.keys().stream().map(Key::name).toList();
+    private List<String> storedPosition(ReadPlan newPlan) {
+        List<String> names = newPlan.keys().stream().map(SortKey::name).toList();
         if (offset == null || offset.isEmpty()) {
             return null;
         }
@@ -132,23 +132,23 @@ final class TableReader {
     }
 
     /** Returns the configured start position. It has only the first sort key; the others merely break ties. */
-    private List<String> initial(Plan made, Dialect dialect) {
+    private List<String> initialPosition(ReadPlan newPlan, Dialect dialect) {
         Long time = config.getLong("timestamp.initial") != null ? config.getLong("timestamp.initial") : config.getLong("timestamp.initial.ms");
-        if (config.mode().hasTime()) {
-            return time == null ? null : List.of(dialect.text(time == -1 ? Instant.now() : Instant.ofEpochMilli(time), made.keys().getFirst()));
+        if (config.mode().usesTimestamp()) {
+            return time == null ? null : List.of(dialect.formatInstant(time == -1 ? Instant.now() : Instant.ofEpochMilli(time), newPlan.keys().getFirst()));
         }
         Long number = config.getLong("incrementing.initial");
-        return number == null || !config.mode().hasNumber() ? null : List.of(number.toString());
+        return number == null || !config.mode().usesIncrementing() ? null : List.of(number.toString());
     }
 
-    private List<String> highest(Connection connection, Dialect dialect) throws SQLException {
-        Key key = plan.keys().getFirst();
-        Condition condition = Condition.of(key.expression() + " IS NOT NULL").and(config.mode().hasTime() ? dialect.past(key) : Condition.NONE);
+    private List<String> highestKey(Connection connection, Dialect dialect) throws SQLException {
+        SortKey key = plan.keys().getFirst();
+        Condition condition = Condition.of(key.expression() + " IS NOT NULL").and(config.mode().usesTimestamp() ? dialect.inThePast(key) : Condition.NONE);
         if (progress.after() != null) {
             condition = condition.and(new Condition(key.expression() + " >= " + dialect.parameter(key),
                     List.of(new Condition.Parameter(key, progress.after().getFirst()))));
         }
-        try (PreparedStatement query = connection.prepareStatement("SELECT " + dialect.selected(key) + plan.from() + condition.where() + " ORDER BY "
+        try (PreparedStatement query = connection.prepareStatement("SELECT " + dialect.selectExpression(key) + plan.from() + condition.where() + " ORDER BY "
                 + key.expression() + " DESC" + dialect.limit(1))) {
             for (int i = 0; i < condition.parameters().size(); i++) {
                 dialect.bind(query, i + 1, condition.parameters().get(i));
@@ -160,23 +160,23 @@ final class TableReader {
         }
     }
 
-    private void await(Map<String, String> writers) {
-        pauseMs = Math.min(pauseMs, WRITERS_MS);
+    private void waitForWriters(Map<String, String> writers) {
+        pauseMs = Math.min(pauseMs, WRITER_POLL_INTERVAL_MS);
         long before = waitedMs;
         waitedMs += pauseMs;
-        if (before < LONG_WAIT_MS && waitedMs >= LONG_WAIT_MS) {
+        if (before < WAIT_WARNING_MS && waitedMs >= WAIT_WARNING_MS) {
             LOG.warn("new rows of {} are waiting for {}, which may still commit earlier rows", origin,
                     progress.awaited().stream().map(writers::get).distinct().collect(Collectors.joining(", ")));
         }
     }
 
-    private List<SourceRecord> page(Connection connection, Dialect dialect, Condition bound) throws SQLException {
+    private List<SourceRecord> readPage(Connection connection, Dialect dialect, Condition bound) throws SQLException {
         List<String> before = progress.after();
-        Pages.Page page = ahead.isBegun() ? ahead.next(progress.bound()) : pages.next(connection, dialect, before, bound);
+        PageReader.Page page = readAhead.isActive() ? readAhead.next(progress.bound()) : pages.next(connection, dialect, before, bound);
         if (!page.more()) {
-            ahead.close();
-        } else if (config.mode() != Mode.BULK && !ahead.isBegun()) {
-            ahead.follow(page, progress.bound());
+            readAhead.close();
+        } else if (config.mode() != Mode.BULK && !readAhead.isActive()) {
+            readAhead.startAfter(page, progress.bound());
         }
         List<String> last = page.rows().isEmpty() ? null : page.rows().getLast().position();
         progress.read(last, page.more());
@@ -198,7 +198,7 @@ final class TableReader {
             if (plan.unique() || i == rows.size() - 1 || !row.position().equals(rows.get(i + 1).position())) {
                 reached = row.position();
             }
-            RowForm.Converted converted = row.converted();
+            RowConverter.Converted converted = row.converted();
             records.add(new SourceRecord(partition, offset(reached), origin.topic(), null, converted.key() == null ? null : converted.key().schema(), converted.key(),
                     converted.value().schema(), converted.value(), null, converted.headers()));
         }

@@ -19,18 +19,18 @@ public final class TableSearch {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableSearch.class);
 
-    private static final int MOST_SHOWN = 5;
+    private static final int MAX_LISTED_TABLES = 5;
 
     private final SourceConfig config;
     private final Connections connections;
-    private final Selection selection;
+    private final TableFilter filter;
     private final Set<TableId> accepted = new HashSet<>();
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> logged = new HashSet<>();
 
     public TableSearch(SourceConfig config, Connections connections) {
         this.config = config;
         this.connections = connections;
-        this.selection = new Selection(config);
+        this.filter = new TableFilter(config);
     }
 
     /**
@@ -51,35 +51,35 @@ public final class TableSearch {
         try (Connection connection = connections.open()) {
             Found found = find(connection, Dialect.of(connection, config));
             found.problems().forEach((_, problem) -> warn("skipping a table: " + problem));
-            found.missing().forEach(name -> warn("table " + name + " does not exist yet at " + connections.address() + "; reading starts as soon as it is created"));
-            List<List<TableId>> divided = new ArrayList<>();
+            found.missing().forEach(name -> warn("table " + name + " does not exist yet at " + connections.redactedUrl() + "; reading starts as soon as it is created"));
+            List<List<TableId>> assignment = new ArrayList<>();
             for (int i = 0; i < found.readable().size(); i++) {
                 if (i < groups) {
-                    divided.add(new ArrayList<>());
+                    assignment.add(new ArrayList<>());
                 }
-                divided.get(i % groups).add(found.readable().get(i));
+                assignment.get(i % groups).add(found.readable().get(i));
             }
-            return divided.stream().map(TableId::join).toList();
+            return assignment.stream().map(TableId::join).toList();
         }
     }
 
     private void warn(String message) {
-        if (told.add(message)) {
+        if (logged.add(message)) {
             LOG.warn(message);
         }
     }
 
     private Found find(Connection connection, Dialect dialect) throws SQLException {
         List<TableId> all = dialect.tables(connection).stream().sorted().toList();
-        List<TableId> selected = all.stream().filter(selection::has).toList();
-        Found found = new Found(new ArrayList<>(), new TreeMap<>(), selection.missing(selected), all.stream().filter(table -> !selection.has(table)).toList());
+        List<TableId> selected = all.stream().filter(filter::includes).toList();
+        Found found = new Found(new ArrayList<>(), new TreeMap<>(), filter.missing(selected), all.stream().filter(table -> !filter.includes(table)).toList());
         Map<String, TableId> topics = new HashMap<>();
         accepted.retainAll(selected);
         for (TableId table : selected) {
             Origin origin = Origin.of(table, "");
             TableId other = topics.putIfAbsent(origin.topic(), table);
             String problem = other != null ? "table " + table + " would have the same topic as " + other + "; choose one with schema.pattern or table.exclude.list"
-                    : accepted.contains(table) ? null : refusal(connection, dialect, origin);
+                    : accepted.contains(table) ? null : problemOrError(connection, dialect, origin);
             if (problem == null) {
                 accepted.add(table);
                 found.readable().add(table);
@@ -91,38 +91,38 @@ public final class TableSearch {
     }
 
     /** Returns a table's problem, including an SQL error, so that one bad table does not block the others. */
-    private String refusal(Connection connection, Dialect dialect, Origin origin) throws SQLException {
+    private String problemOrError(Connection connection, Dialect dialect, Origin origin) throws SQLException {
         try {
             return problem(connection, dialect, origin);
         } catch (SQLException e) {
             // Throws if the connection itself is lost.
             connection.rollback();
-            return origin + " cannot be read: " + Reason.of(e);
+            return origin + " cannot be read: " + SqlErrors.describe(e);
         }
     }
 
     private String problem(Connection connection, Dialect dialect, Origin origin) throws SQLException {
-        Plan plan;
+        ReadPlan plan;
         try {
-            plan = Plan.of(connection, dialect, config, origin);
+            plan = ReadPlan.of(connection, dialect, config, origin);
         } catch (ConnectException e) {
             return e.getMessage();
         }
         // No database reports the nullability of a view's columns.
-        boolean tells = origin.table() != null && config.getList("table.types").equals(List.of("TABLE"));
-        if (!plan.nullable().isEmpty() && tells && config.getBoolean("validate.non.null")) {
+        boolean isPlainTable = origin.table() != null && config.getList("table.types").equals(List.of("TABLE"));
+        if (!plan.nullable().isEmpty() && isPlainTable && config.getBoolean("validate.non.null")) {
             String column = plan.nullable().getFirst();
             return "column " + column + " of " + origin + " may be NULL, and rows with NULL in it would never be read; run ALTER TABLE " + dialect.quoted(origin.table())
                     + " ALTER COLUMN " + dialect.quoted(column) + " SET NOT NULL, or set validate.non.null=false";
         }
-        String disorder = origin.table() != null && config.mode() == SourceConfig.Mode.INCREMENTING
-                ? dialect.disorder(connection, origin.table(), plan.keys().getFirst()) : null;
-        if (disorder != null) {
-            return disorder;
+        String orderingProblem = origin.table() != null && config.mode() == SourceConfig.Mode.INCREMENTING
+                ? dialect.orderingProblem(connection, origin.table(), plan.keys().getFirst()) : null;
+        if (orderingProblem != null) {
+            return orderingProblem;
         }
-        if (tells && !plan.keys().isEmpty() && dialect.indexed(connection, origin.table()).stream().noneMatch(plan.keys().getFirst()::isIndexedAs)) {
+        if (isPlainTable && !plan.keys().isEmpty() && dialect.leadingIndexColumns(connection, origin.table()).stream().noneMatch(plan.keys().getFirst()::isIndexedAs)) {
             warn(origin + " has no index that begins with " + plan.keys().getFirst().name() + ", so each poll scans the whole table; run CREATE INDEX ON "
-                    + dialect.quoted(origin.table()) + plan.keys().stream().map(Key::indexed).collect(Collectors.joining(", ", " (", ")")));
+                    + dialect.quoted(origin.table()) + plan.keys().stream().map(SortKey::indexExpression).collect(Collectors.joining(", ", " (", ")")));
         }
         return null;
     }
@@ -141,13 +141,13 @@ public final class TableSearch {
             if (server != null) {
                 problems.put(SourceConfig.URL, server);
             } else if (config.hasQuery()) {
-                ofQuery(connection, dialect, problems);
+                validateQuery(connection, dialect, problems);
             } else {
                 Found found = find(connection, dialect);
                 found.problems().forEach((table, problem) -> {
                     // A pattern may match some unsuitable tables; that alone is not an error.
-                    if (selection.names(table) || found.readable().isEmpty()) {
-                        problems.putIfAbsent(about(problem), problem);
+                    if (filter.isListed(table) || found.readable().isEmpty()) {
+                        problems.putIfAbsent(settingFor(problem), problem);
                     }
                 });
                 if (!found.missing().isEmpty()) {
@@ -160,26 +160,26 @@ public final class TableSearch {
     }
 
     private static String others(Found found) {
-        return found.others().isEmpty() ? "" : "; available tables: " + found.others().stream().limit(MOST_SHOWN).map(TableId::toString).collect(Collectors.joining(", "))
-                + (found.others().size() > MOST_SHOWN ? " and others" : "");
+        return found.others().isEmpty() ? "" : "; available tables: " + found.others().stream().limit(MAX_LISTED_TABLES).map(TableId::toString).collect(Collectors.joining(", "))
+                + (found.others().size() > MAX_LISTED_TABLES ? " and others" : "");
     }
 
-    private void ofQuery(Connection connection, Dialect dialect, Map<String, String> problems) {
+    private void validateQuery(Connection connection, Dialect dialect, Map<String, String> problems) {
         try {
             String problem = problem(connection, dialect, Origin.of(config.query(), ""));
             if (problem != null) {
-                problems.put(about(problem), problem);
+                problems.put(settingFor(problem), problem);
             }
         } catch (SQLException e) {
-            problems.put(SourceConfig.QUERY, "the database rejected the query: " + Reason.of(e));
+            problems.put(SourceConfig.QUERY, "the database rejected the query: " + SqlErrors.describe(e));
         }
     }
 
     /** Returns the setting that a message names, so that the error is attached to it. */
-    private static String about(String problem) {
-        for (String option : List.of(SourceConfig.NUMBER_COLUMN, SourceConfig.TIME_COLUMNS)) {
-            if (problem.contains(option)) {
-                return option;
+    private static String settingFor(String problem) {
+        for (String setting : List.of(SourceConfig.INCREMENTING_COLUMN, SourceConfig.TIMESTAMP_COLUMNS)) {
+            if (problem.contains(setting)) {
+                return setting;
             }
         }
         return SourceConfig.MODE;

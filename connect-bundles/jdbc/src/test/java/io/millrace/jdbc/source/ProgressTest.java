@@ -22,7 +22,7 @@ class ProgressTest {
     private static final int SEEDS = 2_000;
     private static final int STEPS = 300;
     /** In steps. */
-    private static final int LONGEST_TRANSACTION = 30;
+    private static final int MAX_TRANSACTION_STEPS = 30;
 
     /** Where a row's key comes from. */
     enum Key {
@@ -37,7 +37,7 @@ class ProgressTest {
     void everyCommittedRowIsReadOnce(Key kind) {
         for (int seed = 0; seed < SEEDS; seed++) {
             Table table = new Table(kind, new Random(seed));
-            table.play(table::readSafely);
+            table.simulate(table::readSafely);
             assertThat(table.read).as("%s, seed %d", kind, seed).containsExactlyElementsOf(table.committed.stream().sorted().toList());
         }
     }
@@ -45,14 +45,14 @@ class ProgressTest {
     /** For a database that does not expose its open transactions. */
     @ParameterizedTest
     @EnumSource
-    void everyRowIsReadOnceByWhoeverWaitsAsLongAsTransactionsLast(Key kind) {
+    void everyRowIsReadOnceIfTheDelayCoversTheLongestTransaction(Key kind) {
         int lost = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
-            for (int delay : new int[] {LONGEST_TRANSACTION, 1}) {
+            for (int delay : new int[] {MAX_TRANSACTION_STEPS, 1}) {
                 Table table = new Table(kind, new Random(seed));
                 CommitDelay writers = new CommitDelay(delay);
-                table.play(() -> table.readDelayed(writers));
-                if (delay == LONGEST_TRANSACTION) {
+                table.simulate(() -> table.readDelayed(writers));
+                if (delay == MAX_TRANSACTION_STEPS) {
                     assertThat(table.read).as("%s, seed %d", kind, seed).containsExactlyElementsOf(table.committed.stream().sorted().toList());
                 }
                 lost += table.read.size() < table.committed.size() ? 1 : 0;
@@ -63,11 +63,11 @@ class ProgressTest {
 
     @ParameterizedTest
     @EnumSource
-    void whoeverRemembersTheHighestRowLosesOthers(Key kind) {
+    void aNaivePollerLosesRows(Key kind) {
         int lost = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Table table = new Table(kind, new Random(seed));
-            table.play(table::readNaively);
+            table.simulate(table::readNaively);
             lost += table.read.size() < table.committed.size() ? 1 : 0;
         }
         assertThat(lost).as("runs of %d that lost a row", SEEDS).isGreaterThan(SEEDS / 10);
@@ -88,14 +88,14 @@ class ProgressTest {
     private static final class Transaction {
 
         private final String name;
-        private final int begun;
+        private final int startTime;
         private final Set<Integer> rows = new TreeSet<>();
         private boolean writes;
-        private int asked;
+        private int pendingKey;
 
-        Transaction(String name, int begun) {
+        Transaction(String name, int startTime) {
             this.name = name;
-            this.begun = begun;
+            this.startTime = startTime;
         }
     }
 
@@ -116,7 +116,7 @@ class ProgressTest {
             this.random = random;
         }
 
-        void play(Runnable reader) {
+        void simulate(Runnable reader) {
             for (int i = 0; i < STEPS; i++) {
                 if (random.nextInt(3) == 0) {
                     reader.run();
@@ -134,7 +134,7 @@ class ProgressTest {
         private void tick() {
             clock++;
             if (limited) {
-                List.copyOf(running).stream().filter(one -> clock - one.begun >= LONGEST_TRANSACTION).forEach(this::end);
+                List.copyOf(running).stream().filter(txn -> clock - txn.startTime >= MAX_TRANSACTION_STEPS).forEach(this::end);
             }
         }
 
@@ -147,28 +147,28 @@ class ProgressTest {
             if (running.isEmpty()) {
                 return;
             }
-            Transaction one = running.get(random.nextInt(running.size()));
+            Transaction txn = running.get(random.nextInt(running.size()));
             switch (random.nextInt(4)) {
-                case 0 -> end(one);
-                case 1 -> one.writes = true;
+                case 0 -> end(txn);
+                case 1 -> txn.writes = true;
                 case 2 -> {
-                    if (one.writes && one.asked == 0) {
-                        one.asked = kind == Key.NUMBER ? ++sequence : one.begun;
+                    if (txn.writes && txn.pendingKey == 0) {
+                        txn.pendingKey = kind == Key.NUMBER ? ++sequence : txn.startTime;
                     }
                 }
                 default -> {
-                    if (one.asked > 0) {
-                        one.rows.add(one.asked);
-                        one.asked = 0;
+                    if (txn.pendingKey > 0) {
+                        txn.rows.add(txn.pendingKey);
+                        txn.pendingKey = 0;
                     }
                 }
             }
         }
 
-        private void end(Transaction one) {
-            running.remove(one);
+        private void end(Transaction txn) {
+            running.remove(txn);
             if (random.nextInt(5) > 0) {
-                committed.addAll(one.rows);
+                committed.addAll(txn.rows);
             }
         }
 
@@ -188,12 +188,12 @@ class ProgressTest {
         }
 
         void readSafely() {
-            readSafely(20, () -> running.stream().filter(one -> kind == Key.TIME || one.writes).map(one -> one.name).collect(Collectors.toSet()));
+            readSafely(20, () -> running.stream().filter(txn -> kind == Key.TIME || txn.writes).map(txn -> txn.name).collect(Collectors.toSet()));
         }
 
         /** Runs one step. The task is killed in one of {@code killOneIn} steps. */
-        private void readSafely(int kills, Supplier<Set<String>> writers) {
-            if (random.nextInt(kills) == 0) {
+        private void readSafely(int killOneIn, Supplier<Set<String>> writers) {
+            if (random.nextInt(killOneIn) == 0) {
                 progress = new Progress<>(progress.after());
             }
             switch (progress.step()) {
