@@ -209,7 +209,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             Node here = new Node(self.id(), internal.address().getAddress().getHostAddress(), internal.address().getPort());
             internal.accept(Endpoint.internal(here, security.nodes().isClosed() ? id -> Optional.of(new Node(id, here.host(), cluster.visits().port(id))) : null),
                     security.entranceOfProcess(), handlers, quotas);
-            cluster.serve(() -> new Visitors(cluster, self.id(), internal, security.platform(), security.callers()));
+            cluster.enableInterBroker(() -> new Visitors(cluster, self.id(), internal, security.platform(), security.callers()));
             LocalWriters writers = opened(parts, new LocalWriters(metadata, internal.endpoint(), handlers, quotas, security.callers(), others,
                     coordinators::groupPartition, coordinators::transactionPartition));
             security.auditTopic(metadata, text(internal.endpoint().node())).ifPresent(parts::push);

@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The image that all nodes agree on. Each decides by its own copy; the change names the version that it was decided by, and is refused, everywhere alike, if
- * that is not the newest one. So it does not matter who decides, or whether a change is sent twice.
+ * The metadata image, replicated through the Raft quorum. Any node may propose a change based on its own copy. The
+ * change names the image version that it is based on, and every node rejects it if that version is no longer the
+ * latest. So it does not matter which node proposes, or whether a change is sent twice.
  */
 final class AgreedImages implements Images, StateMachine {
 
@@ -34,17 +35,17 @@ final class AgreedImages implements Images, StateMachine {
     private static final Duration LONGEST = Duration.ofSeconds(20);
     private static final long AGAIN_MILLIS = 500;
 
-    /** Hears who leads the quorum. Called by the quorum's thread: quick, does not block. */
+    /** Notified of quorum leader changes. Called by the quorum thread; must not block. */
     @FunctionalInterface
     interface LeaderListener {
         void led(OptionalInt node, long term, boolean leading);
     }
 
-    /** @param version index of the entry that made the image */
+    /** @param version the index of the log entry that produced the image */
     record Agreed(ClusterImage image, long version) {
     }
 
-    /** @param deleted topics that this node may have had before its start, and that were deleted since */
+    /** @param deleted topics that this node may have hosted before it started, and that have been deleted since */
     record Replayed(Agreed agreed, Set<Uuid> deleted) {
     }
 
@@ -57,30 +58,30 @@ final class AgreedImages implements Images, StateMachine {
     private volatile Agreed agreed = new Agreed(ClusterImage.EMPTY, 0);
     private volatile Quorum quorum;
     private volatile IllegalStateException unreadable;
-    /** Guarded by the monitor, as are the following. */
+    /** Guarded by the monitor, as are the fields below. */
     private final Set<Uuid> deleted = new HashSet<>();
     private boolean queueing;
     private long followed;
     private boolean closed;
 
-    /** @param follower is told of changes from {@link #follow} on */
+    /** @param listener notified of changes after {@link #startPublishing} */
     AgreedImages(Follower follower, LeaderListener leader) {
         this.follower = follower;
         this.leader = leader;
     }
 
-    /** Changes go there. To be called before any. */
+    /** Sets the quorum to which changes are proposed. Must be called before the first change. */
     void changeBy(Quorum by) {
         quorum = by;
     }
 
-    /** Ends the replay of the start: later changes are queued for {@link #follow}. */
+    /** Ends the startup replay. Later changes are queued for {@link #startPublishing}. */
     synchronized Replayed endReplay() {
         queueing = true;
         return new Replayed(agreed, Set.copyOf(deleted));
     }
 
-    /** Has the follower told of changes, beginning after the image of {@link #endReplay}, which it knows. */
+    /** Starts notifying the listener of the changes after the image of {@link #endReplay}, which it already has. */
     void follow(Agreed known) {
         followed(known.version);
         Thread.ofVirtual().name("metadata").start(() -> {
@@ -105,14 +106,14 @@ final class AgreedImages implements Images, StateMachine {
         });
     }
 
-    /** @return false if the follower has to be told again, as when its disk is full */
+    /** Returns false if the listener failed and must be notified again, for example because the disk is full. */
     private boolean follows(Change change, boolean isFirst) {
         try {
             follower.changed(change.before.image, change.after.image, change.records);
             return true;
         } catch (RuntimeException failed) {
             if (isFirst) {
-                LOG.error("this node does not follow a change of the metadata, and tries on: {}", failed.getMessage(), failed);
+                LOG.error("cannot apply a metadata change on this node, will retry: {}", failed.getMessage(), failed);
             }
             return false;
         }
@@ -150,15 +151,15 @@ final class AgreedImages implements Images, StateMachine {
             }
             awaitFollowed(agreed.version);
         } catch (ExecutionException failed) {
-            throw new TimeoutException("the nodes did not agree on a change of the metadata within " + LONGEST.toSeconds()
-                    + " s: more than half of those that vote must be there; it is unknown whether it will be in force", failed.getCause());
+            throw new TimeoutException("the metadata quorum did not commit the change within " + LONGEST.toSeconds()
+                    + " s, but may still do so; a majority of the voters must be running", failed.getCause());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new InterruptException("the node stops", stopped);
+            throw new InterruptException("the node is shutting down", stopped);
         }
     }
 
-    /** @return whether they are in force; false if the image had changed */
+    /** Proposes the records. The future yields true once they are applied, or false if the image had changed. */
     CompletableFuture<Boolean> propose(Agreed decidedBy, List<MetadataRecord> records) {
         return quorum.propose(MetadataBytes.of(decidedBy.version, PartitionInvariants.enforce(decidedBy.image, records)), LONGEST);
     }
@@ -174,15 +175,18 @@ final class AgreedImages implements Images, StateMachine {
         try {
             next = new Agreed(now.image.with(records), index);
         } catch (IllegalStateException wrong) {
-            // Everywhere alike, so that all go on with the same image.
-            LOG.error("a change of the metadata is left out: {}", wrong.getMessage(), wrong);
+            // Every node skips this change, so all keep the same image.
+            LOG.error("skipping an invalid metadata change: {}", wrong.getMessage(), wrong);
             return false;
         }
         publish(new Change(now, next, records));
         return true;
     }
 
-    /** Other nodes may be able to read what this one cannot, so skipping it would let the images diverge: the exception ends the quorum here. */
+    /**
+     * Other nodes may be able to read a record that this one cannot, so skipping it would make the images diverge. The
+     * exception makes this node leave the quorum instead.
+     */
     private List<MetadataRecord> decode(byte[] bytes) {
         try {
             return MetadataBytes.records(bytes);
@@ -192,7 +196,7 @@ final class AgreedImages implements Images, StateMachine {
         }
     }
 
-    /** @throws IllegalStateException if this node has stopped applying the metadata, because it cannot read a record */
+    /** @throws IllegalStateException if this node has stopped applying metadata because it cannot read a record */
     void requireReadable() {
         IllegalStateException cause = unreadable;
         if (cause != null) {
@@ -200,7 +204,9 @@ final class AgreedImages implements Images, StateMachine {
         }
     }
 
-    /** During the replay at a start only the newest image is kept, since each holds a copy of the topics' map. */
+    /**
+     * During the startup replay only the latest image is retained, because each image holds a copy of the topic map.
+     */
     private synchronized void publish(Change change) {
         agreed = change.after;
         if (queueing) {

@@ -11,18 +11,18 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A node that has started tells the controller of itself.
+ * The broker registration that a node sends to the controller after it starts.
  *
- * @param member its copy of the quorum's log
+ * @param member the node's member of the metadata quorum
  */
 record Arrival(Registration registration, Member member) {
 
     byte[] bytes() {
         byte[] address = member.address().getBytes(StandardCharsets.UTF_8);
-        // The controller chooses the epoch.
+        // The controller assigns the broker epoch.
         byte[] node = MetadataBytes.of(registration.previousEpoch(), List.of(new MetadataRecord.NodeRegistered(registration.node(), 0, registration.incarnation(),
                 registration.addresses(), registration.rack(), registration.logDirs(), registration.features()), StorageReportCodec.record(registration)));
-        // A controller that does not know the report reads only this and the first record.
+        // A controller that does not know the storage report reads only this value and the first record.
         Kept kept = registration.storage().lost().isEmpty() ? registration.kept() : Kept.LESS;
         return ByteBuffer.allocate(1 + 2 * Long.BYTES + Integer.BYTES + address.length + node.length).put((byte) kept.ordinal())
                 .putLong(member.id().getMostSignificantBits()).putLong(member.id().getLeastSignificantBits()).putInt(address.length).put(address).put(node).array();

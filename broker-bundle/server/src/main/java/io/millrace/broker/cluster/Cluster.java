@@ -35,22 +35,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node has to do with others. It may be alone: then there is nothing of a cluster but an ear for the first one that wants to join, which makes
- * this node one of several while it serves. Thread-safe.
+ * This node's view of its cluster, and the entry point of the package. A standalone node only listens for the first
+ * join request, which turns it into a cluster member while it keeps serving. Thread-safe.
  */
 public final class Cluster implements PeerServer.Host, CallHost.Service, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
-    /** Longer than an election or a change of the voters takes. */
+    /** Longer than an election or a voter change takes. */
     private static final long QUORUM_WAIT_MILLIS = 5_000;
 
-    /** Who come from other nodes to speak the Kafka protocol. */
+    /** Serves Kafka protocol connections from other nodes. */
     public interface Visits extends AutoCloseable {
 
-        /** Until the connection ends. */
+        /** Serves the connection until it closes. */
         void serve(Hello from, Visit visit, PeerStream stream) throws IOException, InterruptedException;
 
-        /** Where clients in this process reach a node, on this machine. */
+        /** Returns the local port at which clients in this process reach the given node. */
         int port(int node);
 
         @Override
@@ -64,16 +64,16 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     private final Discovery discovery;
     private final Uuid incarnation = Uuid.randomUuid();
     private final List<Runnable> leaseListeners = new CopyOnWriteArrayList<>();
-    /** Numbers of nodes that are about to register. Guarded by the monitor. */
+    /** Node ids reserved for nodes that are about to register. Guarded by the monitor. */
     private final Set<Integer> promised = new HashSet<>();
     private volatile Supplier<List<MetadataRecord>> kept = List::of;
-    /** Both are null as long as the node is alone. */
+    /** Both are null while the node is standalone. */
     private volatile Member member;
     private volatile ClusterNode node;
-    /** Null as long as nobody can be served. */
+    /** Null until this node can serve inter-broker connections. */
     private volatile Supplier<Visits> visiting;
     private final Object firstVisit = new Object();
-    /** Null until the first one comes. */
+    /** Null until the first inter-broker connection. */
     private volatile Visits visits;
 
     private Cluster(Place place, ClusterMetadata metadata) {
@@ -85,20 +85,29 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         exclusion.then(this::leaseChanged);
     }
 
-    /** Where the node listened for others when it ran last, as one of several; null if it was alone. @param quorum as {@link Place#quorum} */
+    /**
+     * Returns the peer address from the node's last run as a cluster member; null if it was standalone.
+     *
+     * @param quorum see {@link NodeIdentity#quorumDirectory}
+     */
     public static String lastAddress(Path quorum) {
         return Quorum.self(quorum).map(Member::address).orElse(null);
     }
 
-    /** The node is alone. @param metadata as a node that is alone opens it */
+    /**
+     * Creates the view of a standalone node.
+     *
+     * @param metadata the metadata as a standalone node opens it
+     */
     public static Cluster alone(Place place, ClusterMetadata metadata) {
         return new Cluster(place, metadata);
     }
 
     /**
-     * The node is one of several. It follows nothing before {@link #enter}, but can be called by others, which that needs.
+     * Creates the view of a cluster member. It publishes no metadata before {@link #register}, but already accepts
+     * calls from other nodes, which registration needs.
      *
-     * @param metadata {@link ClusterMetadata#ofSeveral}
+     * @param metadata from {@link ClusterMetadata#ofSeveral}
      */
     public static Cluster ofSeveral(Place place, ClusterMetadata metadata) {
         Cluster cluster = new Cluster(place, metadata);
@@ -112,11 +121,11 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     }
 
     /**
-     * Blocks until the node is registered, knows everything that was agreed on before, and follows it.
+     * Blocks until the node is registered and has applied all metadata committed before that.
      *
-     * @param seeds where nodes of the cluster listen for others, as long as this one does not know them itself
-     * @param join  where clients reach a node of the cluster, in case the addresses that this one knows have changed
-     * @throws IllegalStateException if it is not let in; the message names the mend
+     * @param seeds peer addresses of cluster nodes, used until this node knows the members
+     * @param join the client address of a cluster node, in case the known addresses have changed
+     * @throws IllegalStateException if the cluster rejects the node; the message names the fix
      */
     public void enter(List<String> seeds, Optional<String> join) {
         try {
@@ -132,14 +141,14 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             node.images().follow(replayed.agreed());
             node.lease().keep();
         } catch (RefusedException refused) {
-            throw new IllegalStateException("the cluster does not let this node in: " + refused.getMessage(), refused);
+            throw new IllegalStateException("the cluster rejected this node: " + refused.getMessage(), refused);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("the start was interrupted", stopped);
+            throw new IllegalStateException("startup was interrupted", stopped);
         }
     }
 
-    /** Whether it has the address of any other node; not so if its first attempt to join was refused. */
+    /** Returns whether the node knows any member's address. It does not if its first attempt to join was rejected. */
     public boolean knowsMembers() {
         return !node.quorum().members().isEmpty();
     }
@@ -149,7 +158,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
                 place.storage().kept(), place.storage().report()), member);
     }
 
-    /** The first one wants to join. What clients do here goes on meanwhile. */
+    /** Bootstraps the quorum when the first other node asks to join. Clients are served throughout. */
     private synchronized ClusterNode found() {
         if (node == null) {
             Member self = new Member(place.node(), Uuid.randomUuid(), place.peers(), true);
@@ -169,7 +178,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             node.controlling().registered();
             Membership.record(place.quorum());
             discovery.start(Optional.empty());
-            LOG.info("this node is not alone any more: others can join cluster {}", place.clusterId());
+            LOG.info("this node is no longer standalone; other nodes can join cluster {}", place.clusterId());
         }
         return node;
     }
@@ -183,7 +192,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     @Override
     public void check(Hello hello) throws RefusedException {
         if (!hello.clusterId().isEmpty() && !hello.clusterId().equals(lineage.name())) {
-            throw new RefusedException("this is a node of cluster " + lineage.name() + ", and node " + hello.node() + " calls as one of " + hello.clusterId()
+            throw new RefusedException("cluster id mismatch: the contacted node belongs to cluster " + lineage.name() + ", and node " + hello.node() + " to cluster " + hello.clusterId()
                     + "; see docs/cluster-recovery.md");
         }
         Optional<String> excluded = exclusion.reason();
@@ -191,7 +200,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
             throw new RefusedException(excluded.get());
         }
         if (hello.purpose() != Hello.Purpose.CALLS && node == null) {
-            throw new RefusedException("this node is alone");
+            throw new RefusedException("this node is standalone");
         }
         if (hello.purpose() == Hello.Purpose.KAFKA && visiting == null) {
             throw new RefusedException("this node is starting");
@@ -237,7 +246,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         if (call == Call.INTRODUCE) {
             ClusterNode known = found();
             if (!await(() -> known.quorum().leader().isPresent())) {
-                throw new RefusedException("its cluster has no leader: " + Majority.awaitedBy(known.quorum()));
+                throw new RefusedException("its metadata quorum has no leader: " + Majority.awaitedBy(known.quorum()));
             }
             return introduce(known).bytes();
         }
@@ -249,7 +258,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         }
         ClusterNode known = node;
         if (known == null) {
-            throw new RefusedException("this node is alone");
+            throw new RefusedException("this node is standalone");
         }
         return switch (call) {
             case REGISTER -> {
@@ -266,7 +275,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
                 yield ByteBuffer.allocate(Integer.BYTES).putInt(visiting == null ? 0 : visits().port(question.getInt())).array();
             }
             case LOG_INFO -> known.describeLogs(question);
-            case QUORUM, INTRODUCE, GREET, ALIVE -> throw new RefusedException(call + " has no answer");
+            case QUORUM, INTRODUCE, GREET, ALIVE -> throw new RefusedException(call + " is not a request with a response");
         };
     }
 
@@ -284,12 +293,16 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         return new Introduction(lineage, free, List.copyOf(addresses), System.currentTimeMillis());
     }
 
-    /** Who come from other nodes can be served from now on. @param who made when the first one comes */
-    public void serve(Supplier<Visits> who) {
+    /**
+     * Starts serving inter-broker connections.
+     *
+     * @param factory called on the first connection
+     */
+    public void enableInterBroker(Supplier<Visits> who) {
         visiting = who;
     }
 
-    /** Not before they can be served. */
+    /** Must not be called before {@link #enableInterBroker}. */
     public Visits visits() {
         Visits known = visits;
         if (known == null) {
@@ -301,12 +314,12 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         return known;
     }
 
-    /** Connects to another node, to speak the Kafka protocol there. */
+    /** Opens a Kafka protocol connection to another node. */
     public PeerStream visit(int other, Visit visit) throws IOException {
         return shared().visit(other, visit);
     }
 
-    /** Where a client in the process of another node reaches a third one, on that node's machine; 0 if it does not. */
+    /** Asks a node for the local port at which its in-process clients reach a third node; 0 if there is none. */
     public int lead(int asked, int other) throws IOException, InterruptedException {
         return shared().lead(asked, other);
     }
@@ -314,12 +327,12 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     private ClusterNode shared() throws IOException {
         ClusterNode known = node;
         if (known == null) {
-            throw new IOException("this node is alone");
+            throw new IOException("this node is standalone");
         }
         return known;
     }
 
-    /** Where a node has to ask that wants to join, {@code host:port}. */
+    /** Returns the {@code host:port} that a joining node must contact. */
     public String door() {
         ClusterNode known = node;
         return known == null ? place.peers() : known.door().orElse(place.peers());
@@ -329,40 +342,45 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         leaseListeners.forEach(Runnable::run);
     }
 
-    /** @param records what is to be in force as soon as this node is not alone any more */
+    /** @param records the records to include in the initial metadata when this node bootstraps a cluster */
     public void atFounding(Supplier<List<MetadataRecord>> records) {
         kept = records;
     }
 
-    /** Has {@code changed} run after {@link #mayLead} changed. Quick, does not block. */
+    /** Runs {@code changed} after {@link #mayLead} has changed. It must not block. */
     public void onLease(Runnable changed) {
         leaseListeners.add(changed);
     }
 
-    /** Whether this node may lead partitions: it is alone, or has a lease. */
+    /** Returns whether this node may lead partitions: it is standalone, or has a valid lease. */
     public boolean mayLead() {
         ClusterNode known = node;
         return exclusion.reason().isEmpty() && (known == null || known.lease().isValid());
     }
 
-    /** Has {@code stop} run, on a thread of its own, when this node learns that it must not serve; it leads nothing from then on. */
+    /**
+     * Runs {@code stop} on its own thread when this node learns that it must not serve. From then on the node leads no
+     * partition.
+     */
     public void onExclusion(Runnable stop) {
         exclusion.then(stop);
     }
 
-    /** What the quorum waits for, and the ways out; empty if this node knows its leader, or is alone. */
+    /**
+     * Describes what the quorum is waiting for and how to fix it; empty if it has a leader or the node is standalone.
+     */
     public Optional<String> missingMajority() {
         return Optional.ofNullable(node).map(ClusterNode::quorum).filter(quorum -> quorum.leader().isEmpty()).map(Majority::awaitedBy);
     }
 
-    /** Why this node does not serve, if the cause lies in the cluster. */
+    /** Returns why this node does not serve, if the cause is in the cluster. */
     public List<Finding> findings() {
         return exclusion.reason().or(() -> Optional.ofNullable(node).flatMap(known -> known.quorum().failure())).map(why -> new Finding("cluster", "membership", State.FAILED, why))
-                .or(() -> missingMajority().filter(_ -> !mayLead()).map(why -> new Finding("cluster", "quorum", State.DEGRADED, "the cluster has no leader: " + why)))
+                .or(() -> missingMajority().filter(_ -> !mayLead()).map(why -> new Finding("cluster", "quorum", State.DEGRADED, "the metadata quorum has no leader: " + why)))
                 .stream().toList();
     }
 
-    /** Who agrees on the metadata; a node that is alone agrees with itself. */
+    /** Returns the status of the metadata quorum. A standalone node reports itself as the only voter. */
     public QuorumStatus quorum() {
         ClusterNode known = node;
         if (known == null) {
@@ -375,17 +393,20 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
                         one.lastCaughtUp())).toList());
     }
 
-    /** Waits a moment until the quorum has followed the removal of a node, so that the next node can be stopped right away. */
+    /**
+     * Removes an unregistered node from the quorum. Waits briefly for the voters to change, so that the next node can
+     * be stopped right away.
+     */
     public void forget(int gone) {
         ClusterNode known = node;
         if (known == null) {
             return;
         }
-        // The controller does it anyway, unless it is of an earlier release.
+        // The controller does this too, unless it runs an earlier release.
         known.quorum().removeMember(gone).orTimeout(QUORUM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         try {
             if (!await(() -> Voters.areSettledWithout(gone, known.quorum().members()))) {
-                LOG.warn("node {} is unregistered, and the voters have not changed accordingly yet; the controller goes on trying", gone);
+                LOG.warn("node {} is unregistered, but the voters of the metadata quorum are not updated yet; the controller will retry", gone);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -403,7 +424,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         return true;
     }
 
-    /** Has others lead what this node leads, before it stops. */
+    /** Controlled shutdown: moves this node's leaderships to other nodes before it stops. */
     public void leave() {
         ClusterNode known = node;
         if (known != null) {

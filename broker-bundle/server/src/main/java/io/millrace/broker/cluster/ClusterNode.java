@@ -38,11 +38,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node as one of several: its part in the quorum, its registration and lease, its replicas, and what it does for the others. Thread-safe. */
+/**
+ * This node as a cluster member: its quorum member, registration, lease and replicas, and the requests that it serves
+ * for other nodes. Thread-safe.
+ */
 final class ClusterNode implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
-    /** What a node answers that does not control the cluster. */
+    /** The rejection from a node that is not the active controller. This text is part of the peer protocol. */
     static final String NOT_CONTROLLER = "NOT_CONTROLLER";
     private static final LeaseTimes TIMES = LeaseTimes.STANDARD;
     private static final int GONE_TRIES = 20;
@@ -69,12 +72,12 @@ final class ClusterNode implements AutoCloseable {
     private final Lease lease;
     private final Replicas replicas;
     private volatile boolean leading;
-    /** Set when there is one to tell. */
+    /** Null until the controller is constructed; the quorum can report a leader before that. */
     private volatile Controlling told;
 
     /**
-     * @param metadata     follows the changes once it is told where to begin
-     * @param leaseChanged run when this node has a lease, or has none any more
+     * @param metadata applies the changes once publishing has started
+     * @param leaseChanged run when this node gains or loses its lease
      */
     ClusterNode(Place place, Lineage lineage, ClusterMetadata metadata, Runnable leaseChanged, Opening opening) {
         this.clusterName = lineage.name();
@@ -106,12 +109,15 @@ final class ClusterNode implements AutoCloseable {
         return new Hello(purpose, clusterName, self, epoch());
     }
 
-    /** Releases that speak only version 1 skip the records of later metadata versions, so they must not vote or lead then. */
+    /**
+     * Releases that speak only version 1 skip records of later metadata versions. They must not vote or lead once such
+     * a version is active.
+     */
     short oldestPeerVersion() {
         return (short) (images.image().nodes().metadataVersion() > 0 ? 2 : 1);
     }
 
-    /** Of this node's registration; -1 if there is none. */
+    /** Returns this node's broker epoch; -1 if it is not registered. */
     private long epoch() {
         return images.image().nodes().node(self).map(NodeImage::epoch).orElse(-1L);
     }
@@ -136,7 +142,7 @@ final class ClusterNode implements AutoCloseable {
         return new Shared(images, replicas, offline::electUncleanly);
     }
 
-    /** The answer to {@link Call#LOG_INFO}. */
+    /** Returns the response to {@link Call#LOG_INFO}. */
     byte[] describeLogs(ByteBuffer request) {
         return LogInfoCodec.response(replicas.describe(LogInfoCodec.readRequest(request)));
     }
@@ -150,12 +156,15 @@ final class ClusterNode implements AutoCloseable {
                 .orElseGet(() -> CompletableFuture.failedFuture(new IOException("node " + node + " has no address")));
     }
 
-    /** Where a node listens for others. */
+    /** Returns a node's peer address. */
     Optional<String> address(int node) {
         return quorum.members().stream().filter(member -> member.node() == node).map(Member::address).findFirst();
     }
 
-    /** A node that was killed has nobody listening; one that is paused or cut off may go on. */
+    /**
+     * Returns whether the node's process is certainly dead. A killed node refuses connections; a paused or partitioned
+     * one may still resume.
+     */
     private boolean isGone(NodeImage node) {
         Optional<String> address = address(node.id());
         if (address.isEmpty()) {
@@ -163,19 +172,19 @@ final class ClusterNode implements AutoCloseable {
         }
         for (int tries = 0; tries < GONE_TRIES; tries++) {
             try (PeerStream alive = PeerServer.call(PeerLinks.parse(address.get()), hello(Hello.Purpose.CALLS), recognition)) {
-                LOG.trace("node {} is there: {}", node.id(), alive);
+                LOG.trace("node {} is reachable: {}", node.id(), alive);
                 return false;
             } catch (ConnectException refused) {
                 return true;
             } catch (IOException unknown) {
-                // A process that is dying still listens for a moment.
+                // A dying process keeps listening for a moment.
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(GONE_PAUSE_MILLIS));
             }
         }
         return false;
     }
 
-    /** Blocks until the node is registered and knows everything that was agreed on before. */
+    /** Blocks until the node is registered and has applied all metadata committed before that. */
     void register(LongFunction<Arrival> arrivals, List<String> seeds, Supplier<List<String>> answering, Exclusion exclusion) throws InterruptedException, RefusedException {
         long began = System.nanoTime();
         long told = began;
@@ -188,13 +197,13 @@ final class ClusterNode implements AutoCloseable {
                 throw new IllegalStateException(excluded.get());
             }
             try {
-                // No leader speaks to a node that was removed, so it asks the members that it knows.
+                // No leader contacts a removed node, so it asks the members that it knows.
                 List<String> asked = seeds.isEmpty() && System.nanoTime() - asksAll > 0 ? answering.get() : seeds;
                 ByteBuffer answer = ask(asked, Call.REGISTER, arrival.bytes(), REGISTER_MILLIS);
-                // After the epoch.
-                Clocks.compare(System.currentTimeMillis(), answer.getLong(answer.position() + Long.BYTES), "the node that decides").ifPresent(LOG::warn);
+                // The controller's time follows the broker epoch in the response.
+                Clocks.compare(System.currentTimeMillis(), answer.getLong(answer.position() + Long.BYTES), "the controller").ifPresent(LOG::warn);
             } catch (RefusedException refused) {
-                // The lease of the process before this one may not have ended yet.
+                // The previous process's lease may not have expired yet.
                 if (refused.getMessage().equals(NOT_CONTROLLER)) {
                     began = System.nanoTime();
                 } else if (System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(2 * TIMES.granted())) {
@@ -206,7 +215,7 @@ final class ClusterNode implements AutoCloseable {
             }
             if (System.nanoTime() - told > TimeUnit.SECONDS.toNanos(TELL_SECONDS)) {
                 told = System.nanoTime();
-                LOG.warn("this node waits for the others: {}", Majority.awaitedBy(quorum));
+                LOG.warn("this node is waiting for the metadata quorum: {}", Majority.awaitedBy(quorum));
             }
             Thread.sleep(50);
             arrival = arrivals.apply(epoch());
@@ -226,34 +235,38 @@ final class ClusterNode implements AutoCloseable {
         return answer.get() != 0;
     }
 
-    /** Asks the controller. @param seeds who may know it, as long as this node does not */
+    /**
+     * Sends a request to the active controller.
+     *
+     * @param seeds the addresses to try while this node does not know the controller
+     */
     private ByteBuffer ask(List<String> seeds, Call call, byte[] question, long millis) throws IOException, InterruptedException {
         OptionalInt leader = quorum.leader();
         Optional<String> known = leader.isPresent() ? address(leader.getAsInt()) : Optional.empty();
-        IOException last = new IOException("nobody controls the cluster at the moment");
+        IOException last = new IOException("the cluster has no active controller");
         for (String address : known.map(List::of).orElse(seeds)) {
             try {
                 return links.ask(address, call, question, millis).get(2 * millis, TimeUnit.MILLISECONDS);
             } catch (ExecutionException failed) {
-                last = failed.getCause() instanceof IOException told ? told : new IOException(failed.getCause());
+                last = failed.getCause() instanceof IOException io ? io : new IOException(failed.getCause());
                 if (last instanceof RefusedException && !NOT_CONTROLLER.equals(last.getMessage())) {
                     throw last;
                 }
             } catch (TimeoutException | CancellationException late) {
-                last = new IOException("the node at " + address + " does not answer", late);
+                last = new IOException("the node at " + address + " did not respond in time", late);
             }
         }
         throw last;
     }
 
     private PeerStream call(int node, Hello.Purpose purpose) throws IOException {
-        String address = address(node).orElseThrow(() -> new IOException("node " + node + " is not there"));
+        String address = address(node).orElseThrow(() -> new IOException("node " + node + " is not a member of the cluster"));
         PeerStream there = PeerServer.call(PeerLinks.parse(address), hello(purpose), recognition, oldestPeerVersion());
         links.watch(there, address);
         return there;
     }
 
-    /** Connects to another node, to speak the Kafka protocol there. */
+    /** Opens a Kafka protocol connection to another node. */
     PeerStream visit(int node, Visit visit) throws IOException {
         PeerStream there = call(node, Hello.Purpose.KAFKA);
         try {
@@ -265,27 +278,30 @@ final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** Where a client in the process of another node reaches a third one, on that node's machine. @return 0 if it does not */
+    /** Asks a node for the local port at which its in-process clients reach a third node; 0 if there is none. */
     int lead(int asked, int node) throws IOException, InterruptedException {
         try {
-            return links.ask(address(asked).orElseThrow(() -> new IOException("node " + asked + " is not there")), Call.LEAD,
+            return links.ask(address(asked).orElseThrow(() -> new IOException("node " + asked + " is not a member of the cluster")), Call.LEAD,
                     ByteBuffer.allocate(Integer.BYTES).putInt(node).array(), CALL_MILLIS).get(CALL_MILLIS, TimeUnit.MILLISECONDS).getInt();
         } catch (ExecutionException | TimeoutException | CancellationException failed) {
-            throw new IOException("node " + asked + " does not say where its clients reach node " + node, failed);
+            throw new IOException("node " + asked + " did not return its local port for node " + node, failed);
         }
     }
 
-    /** Where a node that joins has to ask: one gives numbers to new nodes. */
+    /** Returns the address that a joining node must contact: the quorum leader's, so that one node assigns all ids. */
     Optional<String> door() {
         return quorum.leader().isPresent() ? address(quorum.leader().getAsInt()) : Optional.empty();
     }
 
-    /** Sends another node the records that it follows here. */
+    /** Replicates the partitions that this node leads to a follower. */
     void feed(Hello follower, PeerStream stream) throws IOException {
         replicas.feed(follower, stream);
     }
 
-    /** Has others lead what this node leads, so that its clients need not wait. Takes a moment at most. */
+    /**
+     * Controlled shutdown: moves this node's leaderships to other nodes, so that clients need not wait for its lease to
+     * expire. Blocks only briefly.
+     */
     void leave() {
         try {
             quorum.resign().get(LEAVE_MILLIS, TimeUnit.MILLISECONDS);
@@ -294,17 +310,17 @@ final class ClusterNode implements AutoCloseable {
             while (images.image().nodes().isLive(self) && System.nanoTime() < until) {
                 try {
                     if (controlling.isLeading()) {
-                        // Nobody else can.
+                        // No other node can take over.
                         return;
                     }
                     ask(List.of(), Call.LEAVE, ByteBuffer.allocate(Long.BYTES).putLong(epoch()).array(), CALL_MILLIS);
                 } catch (IOException later) {
-                    LOG.debug("others do not lead yet: {}", later.toString());
+                    LOG.debug("controlled shutdown request failed, will retry: {}", later.toString());
                 }
                 Thread.sleep(20);
             }
         } catch (ExecutionException | TimeoutException stays) {
-            LOG.debug("this node led the quorum to the end: {}", stays.toString());
+            LOG.debug("cannot transfer the quorum leadership before shutdown: {}", stays.toString());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }

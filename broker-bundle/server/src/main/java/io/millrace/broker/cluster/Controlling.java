@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has {@link Controller} decide as long as this node leads the quorum, and the others agree. One decision at a time; heartbeats, which mostly change nothing,
- * never wait for long. Thread-safe.
+ * Runs the {@link Controller} while this node is the quorum leader, and commits its decisions through the quorum.
+ * Decisions are made one at a time. Heartbeats rarely change the metadata, so they never wait long. Thread-safe.
  */
 final class Controlling implements AutoCloseable {
 
@@ -44,11 +44,11 @@ final class Controlling implements AutoCloseable {
     private final LeaseTimes times;
     private final Predicate<NodeImage> isGone;
     private final Runnable changed;
-    /** Null as long as another node controls. Changed under the monitor, which guards what follows. */
+    /** Null while this node is not the active controller. Written under the monitor, which guards the fields below. */
     private volatile Controller controller;
     private Agreed known;
     private long ticked;
-    /** Of the controller's thread. */
+    /** Confined to the controller thread. */
     private Agreed grown;
     private long quietSince;
     private final Semaphore signal = new Semaphore(0);
@@ -57,8 +57,8 @@ final class Controlling implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param isGone  whether it is sure that a node's process is dead, since nobody listens there; may take a moment
-     * @param changed run when the metadata has changed while this node controls; does not block
+     * @param isDead whether a node's process is certainly dead because it refuses connections; may block briefly
+     * @param changed run when the metadata changes while this node is the active controller; must not block
      */
     Controlling(int self, AgreedImages images, Quorum quorum, LeaseTimes times, Predicate<NodeImage> isGone, Runnable changed) {
         this.self = self;
@@ -74,34 +74,42 @@ final class Controlling implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    /** @param leading whether this node leads the quorum and knows everything that was agreed on before. Does not block. */
+    /**
+     * Does not block.
+     *
+     * @param isLeader whether this node is the quorum leader and has applied all earlier committed entries
+     */
     void lead(boolean leading) {
         wanted = leading;
         signal.release();
     }
 
-    /** Every node has a whole lease from now on. */
+    /** Starts a new controller, which grants every node a full lease. */
     private void begin() {
         known = images.agreed();
         ticked = now();
         controller = new Controller(known.image(), known.version(), times, ticked);
     }
 
-    /** Does not wait for a decision: one that the others do not hear of takes long, and this node needs its lease from the next controller meanwhile. */
+    /**
+     * Takes no lock: a decision that cannot reach the quorum blocks for a long time, and meanwhile this node needs its
+     * lease from the next controller.
+     */
     boolean isLeading() {
         return controller != null && quorum.isLeader();
     }
 
-    /** This node is registered. */
+    /** Records that this node is registered. */
     void registered() {
         registered = true;
     }
 
-    /** The connection to a node ended, which may mean that its process did. */
+    /** Called when a connection to a node has closed. Fences the node if its process is dead. */
     void lost(NodeImage node) {
-        // After a full outage the leases end together, so that no node leaves an ISR before the others.
+        // Not before this node is registered: after a full outage the leases must expire together, so that no node
+        // leaves an ISR before the others.
         if (registered && isLeading() && isGone.test(node)) {
-            LOG.info("node {} is gone: nobody listens at its address", node.id());
+            LOG.info("node {} is down: its address refuses connections", node.id());
             decide((deciding, _) -> deciding.gone(node.id(), node.epoch()));
         }
     }
@@ -128,27 +136,28 @@ final class Controlling implements AutoCloseable {
 
     private void step() {
         if (takeOver()) {
-            // The node that controlled before is dead, most likely: no need to wait for the end of its lease.
+            // The previous controller is probably dead; if so, fence it without waiting for its lease to expire.
             images.image().nodes().all().stream().filter(node -> !node.fenced() && node.id() != self)
-                    .forEach(node -> Thread.ofVirtual().name("look at node " + node.id()).start(() -> lost(node)));
+                    .forEach(node -> Thread.ofVirtual().name("probe of node " + node.id()).start(() -> lost(node)));
         }
-        // Nobody is heard while a decision waits for the others, so the time since the tick is no silence.
+        // No heartbeat is processed while a decision waits for the quorum, so ignore the time since the tick.
         decide((deciding, _) -> deciding.onTime(ticked));
         grow();
     }
 
-    /** @return whether this node has just begun to control */
+    /** Returns whether this node has just become the active controller. */
     private synchronized boolean takeOver() {
         boolean leads = wanted && quorum.isLeader();
         boolean begins = leads && controller == null;
         long now = now();
         if (begins) {
-            LOG.info("this node controls the cluster");
+            LOG.info("this node is now the active controller");
             begin();
         } else if (!leads) {
             controller = null;
         } else if (now - ticked > times.heartbeat()) {
-            // This process was paused, or a decision took long: others could not be heard, so their silence says nothing.
+            // This process was paused, or a decision was slow. Heartbeats could not be processed, so missing ones prove
+            // nothing.
             begin();
         }
         ticked = now;
@@ -163,18 +172,19 @@ final class Controlling implements AutoCloseable {
             decide((deciding, _) -> new Decision(Errors.NONE, ReplicaReplacement.next(deciding.image())));
             decide((deciding, _) -> new Decision(Errors.NONE, Growth.next(deciding.image())));
             decide((deciding, _) -> new Decision(Errors.NONE, Reassignment.completed(deciding.image())));
-            // A change that came during these decisions has not been looked at.
+            // A change that arrived during these decisions is handled on the next tick.
             grown = newest;
             quietSince = now();
         } else if (now() - quietSince > QUIET_MILLIS) {
-            // Not while nodes come and go: each change of a leader has clients look for it.
+            // Elect preferred leaders only when the cluster is stable: each leader change makes clients refresh their
+            // metadata.
             quietSince = Long.MAX_VALUE / 2;
             decide((deciding, _) -> new Decision(Errors.NONE, PreferredLeaders.next(deciding.image())));
         }
         Voters.reconcile(quorum, () -> images.image().nodes());
     }
 
-    /** @return the epoch of the registration */
+    /** Registers a node and returns its broker epoch. */
     long register(Registration asked, Member member) throws IOException {
         checkAddress(asked);
         AtomicBoolean restored = new AtomicBoolean();
@@ -186,14 +196,14 @@ final class Controlling implements AutoCloseable {
             throw refused(error, asked.node());
         }
         if (restored.get()) {
-            LOG.warn("the data directory of node {} is older than its last start, as after a restore: its replicas will not lead before they have caught up,"
-                    + " and partitions that only it has lack the records written since", asked.node());
+            LOG.warn("the data directory of node {} is older than its last start, probably restored from a backup: its replicas will not lead before they have caught up,"
+                    + " and partitions with no other replica have lost the records written since", asked.node());
         }
         admit(member);
         return images.image().nodes().node(asked.node()).map(NodeImage::epoch).orElse(-1L);
     }
 
-    /** A node stops in order: others are to lead what it leads. */
+    /** Controlled shutdown: fences the node, so that its partitions get new leaders. */
     void leave(int node, long epoch) throws IOException {
         Errors error = decide((deciding, _) -> deciding.gone(node, epoch));
         if (error != Errors.NONE) {
@@ -204,8 +214,8 @@ final class Controlling implements AutoCloseable {
     private void checkAddress(Registration asked) throws IOException {
         for (NodeImage other : images.image().nodes().all()) {
             if (other.id() != asked.node() && !other.fenced() && other.addresses().stream().anyMatch(asked.addresses()::contains)) {
-                throw new RefusedException("node " + other.id() + " is at the address " + asked.addresses().getFirst().host() + ":"
-                        + asked.addresses().getFirst().port() + " already; give each node its own listen or advertised.listen");
+                throw new RefusedException("node " + other.id() + " already uses the address " + asked.addresses().getFirst().host() + ":"
+                        + asked.addresses().getFirst().port() + "; give each node its own listen or advertised.listen");
             }
         }
     }
@@ -214,12 +224,12 @@ final class Controlling implements AutoCloseable {
         boolean votes = quorum.members().stream().anyMatch(known -> known.node() == member.node() && known.isVoter());
         quorum.addMember(new Member(member.node(), member.id(), member.address(), votes)).whenComplete((_, failed) -> {
             if (failed != null) {
-                LOG.warn("node {} is not in the quorum yet: {}", member.node(), failed.toString());
+                LOG.warn("cannot add node {} to the metadata quorum yet: {}", member.node(), failed.toString());
             }
         });
     }
 
-    /** @return whether the node is fenced, so that it has no lease */
+    /** Handles a broker heartbeat. Returns whether the node is fenced, and so has no lease. */
     boolean heartbeat(Heartbeat beat) throws IOException {
         Errors error = decide((deciding, now) -> deciding.heartbeat(beat, now));
         if (error != Errors.NONE) {
@@ -230,9 +240,9 @@ final class Controlling implements AutoCloseable {
 
     private static IOException refused(Errors error, int node) {
         return new RefusedException(switch (error) {
-            case DUPLICATE_BROKER_REGISTRATION -> "another process runs as node " + node + "; leave node.id out to get a free number, or stop that process";
-            case UNSUPPORTED_VERSION -> "the cluster's metadata version is higher than the release of node " + node + " supports; run the release of the other nodes";
-            case INVALID_REGISTRATION -> "this data directory was unregistered, and another node is node " + node + " now; start with an empty data directory and --join";
+            case DUPLICATE_BROKER_REGISTRATION -> "another process is already registered as node " + node + "; omit node.id to get a free id, or stop that process";
+            case UNSUPPORTED_VERSION -> "the cluster's metadata version is higher than the release of node " + node + " supports; run the same release as the other nodes";
+            case INVALID_REGISTRATION -> "this data directory was unregistered, and node id " + node + " now belongs to another node; start with an empty data directory and --join";
             case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> error.name();
             case NOT_CONTROLLER -> ClusterNode.NOT_CONTROLLER;
             default -> error.message();
@@ -258,13 +268,13 @@ final class Controlling implements AutoCloseable {
         return Errors.NOT_CONTROLLER;
     }
 
-    /** @return false if the image had changed */
+    /** Returns false if the image had changed, or the outcome is unknown. */
     private boolean commit(Agreed decidedBy, List<MetadataRecord> records) {
         try {
             return images.propose(decidedBy, records).get();
         } catch (ExecutionException unknown) {
-            LOG.warn("it is unknown whether the others agreed on a decision: {}", unknown.getCause().toString());
-            // The next one begins with all that was agreed on by then.
+            LOG.warn("a controller decision was not confirmed by the metadata quorum: {}", unknown.getCause().toString());
+            // The next controller starts from everything that is committed by then.
             controller = null;
             return false;
         } catch (InterruptedException stopped) {
@@ -277,9 +287,9 @@ final class Controlling implements AutoCloseable {
     private static void tell(List<MetadataRecord> records) {
         for (MetadataRecord record : records) {
             if (record instanceof MetadataRecord.MetadataVersionSet set) {
-                LOG.info("all nodes support metadata version {}, so it is in force; nodes of earlier releases can no longer join", set.version());
+                LOG.info("all nodes support metadata version {}, so it is now active; nodes of earlier releases can no longer join", set.version());
             } else if (record instanceof MetadataRecord.NodeFenced fenced) {
-                LOG.info("node {} {}", fenced.id(), fenced.fenced() ? "has no lease any more: others lead what it led" : "is there");
+                LOG.info("node {} {}", fenced.id(), fenced.fenced() ? "fenced, its partitions get new leaders" : "unfenced");
             }
         }
     }

@@ -21,22 +21,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for missing nodes and greets whoever is at their addresses: the controller looks for fenced nodes, and a node
- * without a leader for all others. So members find each other at new addresses, and a node that must not serve is told
- * so: one of the same cluster that a recovery left behind, or a wiped one that takes itself for a new cluster. Sends
- * nothing while all nodes are there. Thread-safe.
+ * Probes the addresses of missing nodes. The controller probes fenced nodes; a node without a quorum leader probes all
+ * others. Nothing is sent while all nodes are up. Thread-safe.
+ *
+ * <p>This lets members find each other at new addresses. It also stops nodes that must not serve: a member that a
+ * forced recovery left behind, or a wiped node that believes it is a new cluster.
  */
 final class Discovery implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
-    /** Less than a node needs from binding its ports to serving, so that a wiped one is stopped before it takes records. */
+    /**
+     * Shorter than a node needs from binding its ports to serving, so a wiped node is stopped before it accepts
+     * records.
+     */
     private static final long TICK_MILLIS = 100;
     private static final long IDLE_MILLIS = 500;
-    /** Between two greetings to an address where somebody listens; also longer than a usual election. */
+    /** The pause between two probes of an address that accepts connections; also longer than a typical election. */
     private static final long PAUSE_MILLIS = 1_000;
     private static final long ANSWER_MILLIS = 10_000;
 
-    /** @param isForClients whether it is a listener for clients, which tells where nodes connect */
+    /** @param isClientListener whether the address is a client listener, which reveals the peer address */
     private record Target(String address, boolean isForClients, String expected) {}
 
     private final Place place;
@@ -44,13 +48,13 @@ final class Discovery implements AutoCloseable {
     private final Exclusion exclusion;
     private final Supplier<ClusterNode> several;
     private final Supplier<Member> self;
-    /** Peer addresses that other members named. They are only tried: a member is believed only about itself. */
+    /** Peer addresses reported by other members. They are only probed: a member is trusted only about itself. */
     private final Set<String> hints = ConcurrentHashMap.newKeySet();
     private final Map<Integer, String> answering = new ConcurrentHashMap<>();
     private final Set<Target> busy = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** @param several gives null as long as this node is alone */
+    /** @param clusterNode returns null while this node is standalone */
     Discovery(Place place, Lineage lineage, Exclusion exclusion, Supplier<ClusterNode> several, Supplier<Member> self) {
         this.place = place;
         this.lineage = lineage;
@@ -59,7 +63,11 @@ final class Discovery implements AutoCloseable {
         this.self = self;
     }
 
-    /** To be called once the node is one of several. @param join where clients reach some other node, if it was given */
+    /**
+     * Must be called once the node is a cluster member.
+     *
+     * @param join the client address of another node, if configured
+     */
     void start(Optional<String> join) {
         Thread.ofVirtual().name("discovery").start(() -> {
             try {
@@ -81,7 +89,7 @@ final class Discovery implements AutoCloseable {
             List<Target> targets = System.nanoTime() - led >= patience ? all(node, join) : fenced(node);
             for (Target target : targets) {
                 if (busy.add(target)) {
-                    Thread.ofVirtual().name("greeting of " + target.address).start(() -> visit(target));
+                    Thread.ofVirtual().name("discovery of " + target.address).start(() -> visit(target));
                 }
             }
             Thread.sleep(targets.isEmpty() ? IDLE_MILLIS : TICK_MILLIS);
@@ -114,7 +122,7 @@ final class Discovery implements AutoCloseable {
                 .flatMap(known -> known.addresses().stream().findFirst())
                 .map(Discovery::text);
         node.address(other).ifPresent(address -> targets.add(new Target(address, false, clients.orElse(""))));
-        // A wiped node has forgotten the port that it chose for peers.
+        // A wiped node has forgotten the peer port that it chose.
         clients.ifPresent(address -> targets.add(new Target(address, true, address)));
     }
 
@@ -130,24 +138,24 @@ final class Discovery implements AutoCloseable {
         }
     }
 
-    /** @return whether anything listens there */
+    /** Returns whether anything listens at that address. */
     private boolean greet(Target target) throws InterruptedException {
         try (PeerLinks links = new PeerLinks(() -> Joining.STRANGER, place.recognition())) {
             String address = target.isForClients ? Joining.peerAddress(target.address, place.recognition()) : target.address;
             heard(Greeting.read(links.ask(address, Call.GREET, greeting(target.expected).bytes(), ANSWER_MILLIS).get()));
             return true;
         } catch (ExecutionException | IOException | RuntimeException failed) {
-            LOG.trace("no greeting from {}: {}", target.address, failed.toString());
+            LOG.trace("no discovery response from {}: {}", target.address, failed.toString());
             return !(failed.getCause() instanceof ConnectException);
         }
     }
 
-    /** The peer addresses at which other nodes of this cluster have been met. */
+    /** Returns the peer addresses at which other nodes of this cluster have been seen. */
     List<String> answering() {
         return List.copyOf(answering.values());
     }
 
-    /** The answer to another node's greeting. */
+    /** Handles another node's probe and returns the response. */
     Greeting answer(Greeting other) {
         heard(other);
         return greeting("");
@@ -183,7 +191,7 @@ final class Discovery implements AutoCloseable {
         }
     }
 
-    /** A backup that somebody recovered elsewhere, say for a test, does not stop the cluster in which the original runs. */
+    /** A backup that was recovered elsewhere, for example for a test, must not stop the original cluster. */
     private static boolean isCopyOfALiveNode(ClusterNode node, Member sender) {
         return node.lease().isValid() && node.images().image().nodes().isLive(sender.node());
     }

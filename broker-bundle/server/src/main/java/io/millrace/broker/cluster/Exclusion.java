@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Why this node must not serve, once another node has shown that clients would see two clusters. The reason is kept in
- * a file, so that a supervisor's restart does not undo it. Thread-safe.
+ * Stops this node from serving once another node has revealed a split brain, in which clients would see two clusters.
+ * The reason is stored in a file, so that a restart by a supervisor does not undo it. Thread-safe.
  */
 public final class Exclusion {
 
@@ -48,9 +48,9 @@ public final class Exclusion {
         DurableFile.syncFolder(data);
     }
 
-    /** This node is alone, at the address to which another cluster sends the clients of one of its nodes. */
+    /** Excludes this standalone node, because another cluster sends clients to its address. */
     void displaces(Greeting member) {
-        exclude("this node runs alone at " + member.expected() + ", where cluster " + member.lineage().clusterId()
+        exclude("this node runs standalone at " + member.expected() + ", where cluster " + member.lineage().clusterId()
                 + " has one of its nodes, so clients would write to two clusters. If its disk was replaced, start it with"
                 + " an empty data directory and --join " + member.clients() + ". If it is meant to be a separate"
                 + " cluster, give it another address or unregister that node, and delete " + file);
@@ -60,10 +60,10 @@ public final class Exclusion {
     void supersededBy(Greeting recovered, boolean mayRejoin) {
         String where = "node " + recovered.sender().node() + " at " + recovered.clients();
         exclude(mayRejoin
-                ? "the cluster was recovered without this node, and goes on with " + where + ". To bring this node back"
+                ? "the cluster was recovered without this node and continues on " + where + ". To bring this node back"
                         + " with its records, run 'millrace cluster recover --rejoin' on its data directory and start it"
                         + " with --join " + recovered.clients()
-                : "the cluster was recovered twice, and goes on with the earlier recovery, on " + where + ". Start this"
+                : "the cluster was recovered twice, and the earlier recovery continues on " + where + ". Start this"
                         + " node with an empty data directory and --join " + recovered.clients() + "; keep this directory"
                         + " if clients have written to it since its recovery");
     }
@@ -76,17 +76,17 @@ public final class Exclusion {
         try {
             DurableFile.replace(file, why + "\n");
         } catch (IOException e) {
-            LOG.warn("cannot write {}, so the next start serves until it is told again: {}", file, e.toString());
+            LOG.warn("cannot write {}, so after a restart this node will serve until it detects the conflict again: {}", file, e.toString());
         }
         reason.complete(why);
     }
 
-    /** Empty as long as the node may serve. */
+    /** Returns the reason; empty while the node may serve. */
     Optional<String> reason() {
         return Optional.ofNullable(reason.getNow(null));
     }
 
-    /** Has it run on a thread of its own when the node is excluded, or now if it is. */
+    /** Runs the action on its own thread when the node is excluded, or at once if it already is. */
     void then(Runnable action) {
         reason.thenRunAsync(action, Thread::startVirtualThread);
     }

@@ -13,12 +13,12 @@ import java.util.List;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a node says to whoever is at an address where it looks for another node, and what that one answers.
+ * The probe that {@link Discovery} sends to the address of a missing node, and the response to it.
  *
- * @param sender   its copy of the quorum's log and its peer address
- * @param clients  where clients reach the sender
- * @param expected where the sender's metadata sends clients to reach the node that it looks for; empty if unknown
- * @param peers    where the sender believes the members to be
+ * @param sender the sender's quorum member, with its peer address
+ * @param clientAddress the sender's client address
+ * @param expectedAddress the missing node's client address in the sender's metadata; empty if unknown
+ * @param peers the members' peer addresses, as the sender knows them
  */
 record Greeting(Lineage lineage, Member sender, String clients, String expected, List<String> peers) {
 
@@ -58,7 +58,7 @@ record Greeting(Lineage lineage, Member sender, String clients, String expected,
         String expected = in.readUTF();
         int count = in.readInt();
         if (count > MOST_PEERS) {
-            throw new IOException("a greeting names " + count + " nodes; at most " + MOST_PEERS + " are allowed");
+            throw new IOException("a discovery message lists " + count + " nodes; at most " + MOST_PEERS + " are allowed");
         }
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a node tells another one that wants to join.
+ * The response to a node that asks to join.
  *
- * @param lineage    of the cluster
- * @param freeNode   a number that no node has, and that is promised to nobody else for the time being
- * @param members    where the nodes of the quorum listen for others
- * @param wallMillis of the node's clock
+ * @param lineage the cluster's lineage
+ * @param freeNodeId an unused node id, reserved for the joining node
+ * @param members the peer addresses of the quorum members
+ * @param wallMillis the responding node's wall-clock time
  */
 record Introduction(Lineage lineage, int freeNode, List<String> members, long wallMillis) {
 
@@ -51,7 +51,7 @@ record Introduction(Lineage lineage, int freeNode, List<String> members, long wa
             members.add(in.readUTF());
         }
         long wallMillis = in.readLong();
-        // Earlier releases know no recoveries.
+        // Earlier releases do not send the lineage.
         return new Introduction(Lineage.parse(in.available() == 0 ? clusterId : in.readUTF()), free, members, wallMillis);
     }
 }

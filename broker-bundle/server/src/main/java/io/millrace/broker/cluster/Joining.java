@@ -31,11 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first words with a cluster, before this node is anybody.
+ * The first exchange with a cluster, before this node has an id.
  *
- * @param lineage   of the cluster
- * @param node      the number that this node gets
- * @param seeds     where nodes of the cluster listen for others
+ * @param lineage the cluster's lineage
+ * @param node the id assigned to this node
+ * @param seeds the peer addresses of the cluster's nodes
  */
 public record Joining(Lineage lineage, int node, List<String> seeds) {
 
@@ -43,7 +43,7 @@ public record Joining(Lineage lineage, int node, List<String> seeds) {
     private static final String PEERS = "cluster.listen";
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(5);
     private static final long ANSWER_MILLIS = 20_000;
-    /** Who has no number yet. */
+    /** The hello of a node that has no id yet. */
     static final Hello STRANGER = new Hello(Hello.Purpose.CALLS, "", -1, -1);
 
     public Joining {
@@ -51,11 +51,11 @@ public record Joining(Lineage lineage, int node, List<String> seeds) {
     }
 
     /**
-     * Asks a node of the cluster, which is not a cluster before the first one asks.
+     * Asks a node for permission to join. A standalone node bootstraps a cluster on the first such request.
      *
-     * @param address     where clients reach it, {@code host:port}
-     * @param recognition by which nodes of the cluster know each other
-     * @throws IllegalStateException if there is none, or it does not want another node; the message names the mend
+     * @param address the node's client address, {@code host:port}
+     * @param authenticator how the cluster's nodes authenticate each other
+     * @throws IllegalStateException if the node is unreachable or rejects the request; the message names the fix
      */
     public static Joining ask(String address, Recognition recognition) {
         String peers = peerAddress(address, recognition);
@@ -67,20 +67,21 @@ public record Joining(Lineage lineage, int node, List<String> seeds) {
             return new Joining(told.lineage(), told.freeNode(), told.members());
         } catch (ExecutionException failed) {
             String why = failed.getCause() instanceof RefusedException refused ? refused.getMessage()
-                    : "its address for other nodes, " + peers + ", cannot be reached from here: " + failed.getCause().getMessage();
+                    : "its peer address, " + peers + ", cannot be reached from here: " + failed.getCause().getMessage();
             throw new IllegalStateException("cannot join " + address + ": " + why, failed);
         } catch (IOException | TimeoutException failed) {
-            throw new IllegalStateException("cannot join " + address + ": it does not answer; run the same release on both nodes", failed);
+            throw new IllegalStateException("cannot join " + address + ": it does not respond; run the same release on both nodes", failed);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("the start was interrupted", stopped);
+            throw new IllegalStateException("startup was interrupted", stopped);
         }
     }
 
     /**
-     * Where to call the cluster of the node that clients reach at that address.
+     * Resolves a node's client address to a peer address of its cluster.
      *
-     * @throws IllegalStateException if nobody says so; a {@link java.net.ConnectException} is its cause if nobody listens there
+     * @throws IllegalStateException if that fails; the cause is a {@link java.net.ConnectException} if nothing listens
+     *     there
      */
     static String peerAddress(String address, Recognition recognition) {
         if (recognition.isClosed()) {
@@ -92,7 +93,7 @@ public record Joining(Lineage lineage, int node, List<String> seeds) {
             if (!(noKafka.getCause() instanceof EOFException)) {
                 throw noKafka;
             }
-            // A node that waits for others hangs up on clients, and answers nodes.
+            // A node that is waiting for the quorum disconnects clients, but responds to nodes.
             return signposted(address).orElseThrow(() -> noKafka);
         }
     }
@@ -107,10 +108,10 @@ public record Joining(Lineage lineage, int node, List<String> seeds) {
         }
     }
 
-    /** A node's listener for clients tells where nodes connect. Who names that address is right, too. */
+    /** A client listener redirects nodes to the peer address. A peer address is accepted as it is. */
     private static String door(String address, Recognition recognition) {
         try (PeerStream there = PeerServer.call(PeerLinks.parse(address), STRANGER, recognition)) {
-            LOG.debug("{} listens for nodes: {}", address, there);
+            LOG.debug("{} is a peer address: {}", address, there);
             return address;
         } catch (ElsewhereException known) {
             return known.address();
@@ -118,21 +119,21 @@ public record Joining(Lineage lineage, int node, List<String> seeds) {
             throw new IllegalStateException("cannot join " + address + ": " + refused.getMessage(), refused);
         } catch (SSLException | EOFException open) {
             if (!PeerServer.isOpen(open)) {
-                throw new IllegalStateException("cannot join " + address + ": no agreement on encryption: " + open.getMessage(), open);
+                throw new IllegalStateException("cannot join " + address + ": TLS handshake failed: " + open.getMessage(), open);
             }
-            throw new IllegalStateException("cannot join " + address + ": it does not encrypt, or has no time to, and this node has a certificate, as its clients log in; secure the cluster first"
-                    + " (docs/security.md), or start this node without a login (listen.protocol=PLAINTEXT)", open);
+            throw new IllegalStateException("cannot join " + address + ": it does not use TLS or is too busy for the handshake, but this node is secured and requires TLS; secure the cluster first"
+                    + " (docs/security.md), or start this node without authentication (listen.protocol=PLAINTEXT)", open);
         } catch (IOException failed) {
-            throw new IllegalStateException("cannot join " + address + ": nobody answers there (" + failed.getMessage()
-                    + "); name the address at which clients reach a running node, its listen", failed);
+            throw new IllegalStateException("cannot join " + address + ": connection failed (" + failed.getMessage()
+                    + "); use the client address of a running node (its listen setting)", failed);
         }
     }
 
-    /** Stock requests tell, since all that people know of a node is where clients connect. */
+    /** Finds the peer address with standard Kafka requests, because users know only a node's client address. */
     private static String peers(String address) {
         try (KafkaCall node = KafkaCall.connect(PeerLinks.parse(address))) {
             MetadataResponse nodes = (MetadataResponse) node.send(new MetadataRequest(new MetadataRequestData().setTopics(List.of()), (short) 9), FIRST_ANSWER);
-            // A node answers for its own id only, and one that is cut off does not say which that is.
+            // A node describes only its own id, and a fenced node does not reveal which id that is, so ask for all.
             List<DescribeConfigsResource> all = nodes.brokers().stream().map(broker -> new DescribeConfigsResource().setResourceType(ConfigResource.Type.BROKER.id())
                     .setResourceName(broker.idString()).setConfigurationKeys(List.of(PEERS))).toList();
             DescribeConfigsResponse configs = (DescribeConfigsResponse) node.send(new DescribeConfigsRequest(new DescribeConfigsRequestData().setResources(all), (short) 4),
@@ -142,18 +143,18 @@ public record Joining(Lineage lineage, int node, List<String> seeds) {
                     return result.configs().getFirst().value();
                 }
             }
-            throw new IllegalStateException("cannot join " + address + ": it does not say where other nodes connect. It is fenced by its cluster (see 'millrace status' there),"
-                    + " is no Millrace node, or one of a release that runs alone only");
+            throw new IllegalStateException("cannot join " + address + ": it does not report a peer address. It is fenced (see 'millrace status' there),"
+                    + " is not a Millrace node, or runs a release without cluster support");
         } catch (IOException | RuntimeException failed) {
-            if (failed instanceof IllegalStateException told) {
-                throw told;
+            if (failed instanceof IllegalStateException explained) {
+                throw explained;
             }
             if (failed instanceof SSLException) {
-                throw new IllegalStateException("cannot join " + address + ": its clients log in over TLS, and this node has no certificate of that cluster; have one made"
-                        + " there with 'millrace secure --node HOST --out DIR', copy the folder, and start with --etc DIR", failed);
+                throw new IllegalStateException("cannot join " + address + ": it requires TLS, and this node has no certificate from that cluster; create one"
+                        + " there with 'millrace secure --node HOST --out DIR', copy the directory, and start with --etc DIR", failed);
             }
-            throw new IllegalStateException("cannot join " + address + ": no Kafka protocol there (" + failed.getMessage()
-                    + "); name the address at which clients reach a running node, its listen", failed);
+            throw new IllegalStateException("cannot join " + address + ": Kafka request failed (" + failed.getMessage()
+                    + "); use the client address of a running node (its listen setting)", failed);
         }
     }
 }

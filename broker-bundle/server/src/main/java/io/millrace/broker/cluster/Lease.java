@@ -8,18 +8,21 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps this node's lease: as long as it has one, others know that it is there, and it may lead. */
+/**
+ * Renews this node's lease with broker heartbeats. The node may lead partitions only while the lease is valid; when it
+ * expires, the node fences itself.
+ */
 final class Lease implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
-    /** Until somebody controls the cluster again. */
+    /** The retry interval while there is no active controller. */
     private static final long RETRY_MILLIS = 50;
 
-    /** Tells the controller that this node is there. */
+    /** Sends a heartbeat to the controller. */
     @FunctionalInterface
     interface Heart {
 
-        /** @return whether this node is fenced nevertheless, for now */
+        /** Returns whether this node is still fenced. */
         boolean beat() throws IOException, InterruptedException;
     }
 
@@ -27,19 +30,22 @@ final class Lease implements AutoCloseable {
     private final LeaseTimes times;
     private final Runnable changed;
     private final LongSupplier clock;
-    /** Of the thread that keeps it. */
+    /** Confined to the renewal thread. */
     private boolean told;
     private volatile OwnLease own = OwnLease.NONE;
-    /** Somebody was told no. A lease may end and be there again within one heartbeat that waits for a new controller, and he would not hear of that. */
+    /**
+     * Whether a caller has seen the lease as invalid. A lease can expire and be renewed within one heartbeat that waits
+     * for a new controller, and that caller must still be notified.
+     */
     private volatile boolean denied;
     private volatile boolean closed;
 
-    /** @param changed run when this node has a lease, or has none any more */
+    /** @param changed run when this node gains or loses its lease */
     Lease(Heart heart, LeaseTimes times, Runnable changed) {
         this(heart, times, changed, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
-    /** @param clock in milliseconds from any beginning */
+    /** @param clock monotonic time in milliseconds */
     Lease(Heart heart, LeaseTimes times, Runnable changed, LongSupplier clock) {
         this.heart = heart;
         this.changed = changed;
@@ -51,7 +57,7 @@ final class Lease implements AutoCloseable {
         return clock.getAsLong();
     }
 
-    /** Whether this node may lead. To be asked again after whatever may have taken time. */
+    /** Returns whether this node may lead. Must be checked again after anything that may have taken time. */
     boolean isValid() {
         if (own.isValid(now())) {
             return true;
@@ -60,7 +66,7 @@ final class Lease implements AutoCloseable {
         return false;
     }
 
-    /** This node is the only one: nobody could take its place before it has heard of others. */
+    /** Grants the first lease to the node that bootstraps the cluster. No other node can replace it yet. */
     void begin() {
         own = own.answered(now(), times);
     }
@@ -77,7 +83,7 @@ final class Lease implements AutoCloseable {
         });
     }
 
-    /** One heartbeat. @return whether it gave a lease */
+    /** Sends one heartbeat, and returns whether it renewed the lease. */
     boolean renew() throws InterruptedException {
         boolean renewed = ask();
         boolean valid = own.isValid(now());
@@ -87,7 +93,7 @@ final class Lease implements AutoCloseable {
         }
         if (valid != told || isBack) {
             told = valid;
-            LOG.info("this node has {}", told ? "a lease" : "no lease: it leads nothing until the others hear of it");
+            LOG.info("lease {}", told ? "acquired: this node may lead partitions" : "lost: this node leads no partition until the controller renews it");
             changed.run();
         }
         return renewed;
@@ -102,7 +108,7 @@ final class Lease implements AutoCloseable {
             own = own.answered(sent, times);
             return true;
         } catch (IOException unanswered) {
-            LOG.debug("no lease: {}", unanswered.toString());
+            LOG.debug("heartbeat to the controller failed: {}", unanswered.toString());
             return false;
         }
     }

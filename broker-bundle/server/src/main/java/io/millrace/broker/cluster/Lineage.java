@@ -10,10 +10,11 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A cluster and the recoveries that it went through. Nodes talk to each other only if theirs are equal, so a node that
- * comes back after a recovery cannot vote, replicate or lead in the recovered cluster. Clients see only the cluster id.
+ * A cluster id and the forced recoveries that the cluster has been through. Nodes talk to each other only if their
+ * lineages are equal, so a node that returns after a recovery cannot vote, replicate or lead in the recovered cluster.
+ * Clients see only the cluster id.
  *
- * @param recoveries their ids, the oldest first
+ * @param recoveries the recovery ids, oldest first
  */
 public record Lineage(String clusterId, List<String> recoveries) {
 
@@ -50,7 +51,7 @@ public record Lineage(String clusterId, List<String> recoveries) {
         }
     }
 
-    /** What peers compare in place of the cluster id, which it equals until the first recovery. */
+    /** Returns the name that peers compare instead of the cluster id. They are equal until the first recovery. */
     String name() {
         return recoveries.isEmpty() ? clusterId : clusterId + "/" + String.join("/", recoveries);
     }
@@ -60,15 +61,15 @@ public record Lineage(String clusterId, List<String> recoveries) {
         return new Lineage(clusterId, Stream.concat(recoveries.stream(), Stream.of(id)).toList());
     }
 
-    /** Whether the other one is this one, or came of it by recoveries. */
+    /** Returns whether the other lineage equals this one, or descends from it through recoveries. */
     boolean leadsTo(Lineage other) {
         return clusterId.equals(other.clusterId) && recoveries.size() <= other.recoveries.size()
                 && recoveries.equals(other.recoveries.subList(0, recoveries.size()));
     }
 
     /**
-     * Whether the nodes of this one have to stop for the other one. Exactly one of two lineages of a cluster yields: to
-     * a recovery of itself, or to the earlier of two recoveries that were made independently.
+     * Returns whether the nodes of this lineage must stop in favour of the other. Of two different lineages of a
+     * cluster exactly one yields: to its own recovery, or to the earlier of two independent recoveries.
      */
     boolean yieldsTo(Lineage other) {
         return clusterId.equals(other.clusterId) && !other.leadsTo(this)

@@ -4,7 +4,7 @@ import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.Quorum;
 import java.util.List;
 
-/** Tells an operator what a quorum without a leader waits for, and the ways out. */
+/** Explains to an operator what a leaderless quorum is waiting for, and how to fix it. */
 final class Majority {
 
     private Majority() {}
@@ -15,10 +15,10 @@ final class Majority {
                 .map(voter -> "node " + voter.node() + " at " + voter.address())
                 .toList();
         String needed = quorum.isIncomplete()
-                ? "its copy of the metadata may lack changes, so more than half of the nodes that vote must be there"
-                        + " without counting it, or all of them"
-                : "more than half of the nodes that vote must be there";
+                ? "its copy of the metadata may lack changes, so a majority of the voters must be running"
+                        + " without counting this node, or all voters"
+                : "a majority of the voters must be running";
         return needed + " (" + String.join(", ", voters) + "). Start them, with --join if their addresses have changed;"
-                + " if they are lost for good, stop the survivors and run 'millrace cluster recover'";
+                + " if they are permanently lost, stop the survivors and run 'millrace cluster recover'";
     }
 }

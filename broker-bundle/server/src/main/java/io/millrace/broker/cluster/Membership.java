@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A marker file beside the quorum directory that says that this node is a member of a cluster. Without it, a member
- * whose quorum directory is lost would look like a single node, and lead its partitions beside their real leaders.
+ * A marker file next to the quorum directory, which records that this node is a cluster member. Without it, a member
+ * that lost its quorum directory would start as a standalone node and lead its partitions alongside their real leaders.
  */
 public final class Membership {
 

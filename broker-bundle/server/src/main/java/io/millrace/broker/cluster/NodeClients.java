@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
-/** Connections on which this node is a client of the others. As many as there are requests at a time; they are kept for the next ones. Thread-safe. */
+/** A pool of Kafka protocol connections to the other nodes, with one connection per concurrent request. Thread-safe. */
 public final class NodeClients implements Brokers {
 
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
-    /** Those to one node, in one life of it. */
+    /** The connections to one node under one broker epoch. */
     private static final class Connections {
 
         private final Queue<KafkaCall> idle = new ConcurrentLinkedQueue<>();
@@ -45,7 +45,7 @@ public final class NodeClients implements Brokers {
 
     private final ClusterMetadata metadata;
     private final Way way;
-    /** By the epoch of the node's registration. */
+    /** Keyed by broker epoch. */
     private final Map<Long, Connections> byNode = new ConcurrentHashMap<>();
 
     public NodeClients(ClusterMetadata metadata, Way way) {
@@ -54,13 +54,13 @@ public final class NodeClients implements Brokers {
         metadata.onChange(this::forgetSilent);
     }
 
-    /** As every client does that need not say who it is. */
+    /** Connects as an unauthenticated client. */
     public static KafkaCall asClient(NodeImage node) throws IOException {
         Address address = node.address("PLAINTEXT").orElseThrow(() -> new IOException("node " + node.id() + " has no address"));
         return KafkaCall.connect(new InetSocketAddress(address.host(), address.port()));
     }
 
-    /** Who still waits for a node that others have given up asks its successor instead. */
+    /** Closes the connections to fenced nodes, so that waiting requests fail and can be retried at the new leader. */
     private void forgetSilent() {
         if (!byNode.isEmpty()) {
             ClusterImage now = metadata.image();
@@ -76,14 +76,14 @@ public final class NodeClients implements Brokers {
 
     @Override
     public AbstractResponse ask(int node, AbstractRequest request) throws IOException {
-        NodeImage known = metadata.image().nodes().node(node).filter(there -> !there.fenced()).orElseThrow(() -> new IOException("node " + node + " is not there"));
+        NodeImage known = metadata.image().nodes().node(node).filter(there -> !there.fenced()).orElseThrow(() -> new IOException("node " + node + " is fenced or not registered"));
         Connections connections = byNode.computeIfAbsent(known.epoch(), _ -> new Connections());
         KafkaCall kept = connections.idle.poll();
         if (kept != null) {
             try {
                 return ask(kept, connections, request);
             } catch (EOFException closed) {
-                // The other side ended it while it was idle. What is asked for here may be asked for twice.
+                // The other side closed the idle connection. All requests sent here are safe to repeat.
                 connections.idle.clear();
             }
         }
@@ -94,7 +94,7 @@ public final class NodeClients implements Brokers {
         connections.busy.add(connection);
         try {
             if (connections.isOver) {
-                throw new IOException("the node is not there any more");
+                throw new IOException("the node was fenced");
             }
             AbstractResponse response = connection.send(request, LONGEST);
             connections.idle.add(connection);

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the elections that compare logs: {@link UncleanRecovery} and {@link UncleanElection}. They wait for other nodes,
- * so they have a thread beside the controller's, which must not miss the end of a lease. Thread-safe.
+ * Runs the leader elections that compare logs: {@link UncleanRecovery} and {@link UncleanLeaderElection}. They wait for
+ * other nodes, so they do not run on the controller thread, which must not miss a lease expiry. Thread-safe.
  */
 final class OfflinePartitions implements AutoCloseable {
 
@@ -54,7 +54,7 @@ final class OfflinePartitions implements AutoCloseable {
         Thread.ofVirtual().name("unclean recovery").start(this::work);
     }
 
-    /** This node is the controller, and the metadata has changed. Does not block. */
+    /** Signals a metadata change while this node is the active controller. Does not block. */
     void changed() {
         signal.release();
     }
@@ -81,7 +81,7 @@ final class OfflinePartitions implements AutoCloseable {
         }
     }
 
-    /** @return false if it has to be tried again although the metadata may not change */
+    /** Returns false if the election must be retried even without a metadata change. */
     private boolean recover() throws InterruptedException {
         ClusterImage image = images.image();
         boolean byDefault = uncleanByDefault.test(image);
@@ -103,7 +103,7 @@ final class OfflinePartitions implements AutoCloseable {
         return logs.isComplete();
     }
 
-    /** An unclean election on demand. @return whether the partition got a leader by it */
+    /** Runs an unclean leader election on request, and returns whether it elected a leader. */
     boolean electUncleanly(Uuid topicId, int index) {
         PartitionId partition = new PartitionId(topicId, index);
         try {
@@ -121,7 +121,7 @@ final class OfflinePartitions implements AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            throw new InterruptException("the node stops", e);
+            throw new InterruptException("the node is shutting down", e);
         }
     }
 
@@ -166,7 +166,7 @@ final class OfflinePartitions implements AutoCloseable {
             LOG.error("{}-{}: unclean leader election of node {}; acknowledged records that it lacks are lost (log end"
                     + " offsets by node: {})", topic.name(), set.index(), leader, ends);
         } else if (ends.values().stream().distinct().count() > 1) {
-            LOG.info("{}-{}: node {} leads after an unclean shutdown (log end offsets by node: {})",
+            LOG.info("{}-{}: node {} elected leader after an unclean shutdown (log end offsets by node: {})",
                     topic.name(), set.index(), leader, ends);
         }
     }

@@ -10,19 +10,19 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Who and where this node is.
+ * This node's identity, addresses and storage.
  *
- * @param quorum  folder of its copy of the quorum's log
- * @param clients where clients reach it, by listener
- * @param peers   {@code host:port} where other nodes do
- * @param logDirs ids of its log folders, which are there when it has a log
- * @param storage what it still has of what it had when it ran last
- * @param recognition by which nodes know each other
+ * @param quorumDirectory the directory of its copy of the metadata log
+ * @param clientAddresses its client addresses, one per listener
+ * @param peerAddress the {@code host:port} at which other nodes reach it
+ * @param logDirs the ids of its log directories, available once the log store is open
+ * @param storage the evidence of how much data has survived since its last run
+ * @param authenticator how nodes authenticate each other
  */
 public record Place(String clusterId, int node, Path quorum, List<Address> clients, String peers, Supplier<List<Uuid>> logDirs, StorageEvidence storage,
         Recognition recognition) {
 
-    /** Highest level of each feature that this release knows. */
+    /** The highest level of each feature that this release supports. */
     static final Map<String, Short> FEATURES = Map.of(MetadataVersion.FEATURE, MetadataVersion.LATEST);
 
     public Place {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes a stopped node the only voter of its cluster, with the metadata that it has. */
+/** Forced recovery: makes a stopped node the only voter of its cluster, with the metadata that it has. */
 public final class Recovery {
 
     private static final int CONNECT_MILLIS = 2_000;
@@ -30,16 +30,20 @@ public final class Recovery {
         this.plan = plan;
     }
 
-    /** Changes nothing. @throws IOException if the node has no usable copy of the metadata */
+    /**
+     * Plans a recovery without changing anything.
+     *
+     * @throws IOException if the node has no usable copy of the metadata
+     */
     public static Recovery of(Path quorum, String clusterId) throws IOException {
         if (Files.notExists(quorum)) {
             throw new IOException(Rejoin.isPossible(quorum)
-                    ? "this node has no copy of the cluster's metadata (" + quorum + "); recover another node, and have this one --rejoin"
-                    : "this node never was one of several, so there is nothing to recover");
+                    ? "this node has no copy of the cluster's metadata (" + quorum + "); recover another node, then run 'millrace cluster recover --rejoin' on this one"
+                    : "this node has never been part of a cluster, so there is nothing to recover");
         }
         OfflineCopy copy = OfflineCopy.read(quorum);
         if (copy.members().stream().noneMatch(member -> member.id().equals(copy.self().id()))) {
-            throw new IOException("this node was never admitted to its cluster, or was removed from it; recover another node");
+            throw new IOException("this node was never added to its cluster's metadata quorum, or was removed from it; recover another node");
         }
         AgreedImages images = new AgreedImages((_, _, _) -> {}, (_, _, _) -> {});
         copy.replay(images);
@@ -55,7 +59,7 @@ public final class Recovery {
         return plan;
     }
 
-    /** Why the node stopped serving, if another one told it to. */
+    /** Returns why the node stopped serving, if it was excluded. */
     public Optional<String> exclusion() {
         return Exclusion.recorded(quorum.getParent());
     }
@@ -64,7 +68,7 @@ public final class Recovery {
         return copy.members().stream().filter(member -> !member.id().equals(copy.self().id())).toList();
     }
 
-    /** The other members at whose addresses something accepts connections. Blocks. */
+    /** Returns the other members whose addresses accept connections. Blocks. */
     public List<Member> running() {
         return others().stream().filter(Recovery::listens).toList();
     }
@@ -78,7 +82,11 @@ public final class Recovery {
         }
     }
 
-    /** Can be repeated if it is interrupted. @return where the metadata is kept as it was */
+    /**
+     * Performs the recovery. Safe to repeat after an interruption.
+     *
+     * @return the backup of the previous metadata
+     */
     public Path force(long wallMillis) throws IOException {
         Path backup = Files.createDirectory(backupOf(quorum, wallMillis));
         try (Stream<Path> files = Files.list(quorum)) {
@@ -87,7 +95,7 @@ public final class Recovery {
             }
         }
         DurableFile.syncFolder(backup);
-        // First, so that the new quorum never talks to a member of the old one.
+        // Change the lineage first, so that the new quorum never talks to a member of the old one.
         lineage.recovered(copy.self().node(), wallMillis).write(quorum.getParent());
         copy.resetToSingleVoter(MetadataBytes.of(copy.lastIndex() + 1, plan.image()));
         Exclusion.lift(quorum.getParent());

@@ -11,27 +11,28 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The metadata with which a survivor goes on after the majority is lost.
+ * The metadata with which a surviving node continues after the majority is lost.
  *
- * @param offline the partitions of which the survivor is not known to have every acknowledged record
+ * @param offline the partitions for which the survivor is not known to have every acknowledged record
  */
 public record RecoveryPlan(ClusterImage image, int partitions, List<Offline> offline) {
 
     /**
-     * The lost nodes may have gone on for a while. What they can have counted up is skipped, so that their epochs and
-     * producer ids, which clients and the logs of returning nodes still have, never get a second meaning.
+     * The lost nodes may have kept running for a while. Any epochs and producer ids that they may have issued are
+     * skipped, because clients and the logs of returning nodes still hold them and they must never be reused.
      */
     private static final int SKIPPED_EPOCHS = 100_000;
     private static final long SKIPPED_PRODUCER_IDS = 1L << 32;
 
     /**
-     * @param hasReplica whether the survivor has one, which an unclean election can make the leader
-     * @param complete   the nodes that have every acknowledged record
+     * @param hasReplica whether the survivor has a replica, which an unclean leader election can make the leader
+     * @param complete the nodes that have every acknowledged record
      */
     public record Offline(String partition, boolean hasReplica, List<Integer> complete) {}
 
     static RecoveryPlan of(ClusterImage last, int survivor) {
-        // All at once, the survivor too: one after the other, it would leave each ISR to nodes that are lost.
+        // Fence all nodes at once, including the survivor. Fenced one by one, the survivor would leave each ISR to the
+        // lost nodes.
         Controller controller = new Controller(last, 0, LeaseTimes.STANDARD, 0);
         ClusterImage fenced = last.with(controller.onTime(2 * LeaseTimes.STANDARD.granted()).records());
         List<MetadataRecord> skips = new ArrayList<>();

@@ -10,19 +10,23 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
- * A member gives up its copy of the cluster's metadata, keeps its partitions, and joins again under its own id: after a
- * recovery on another node, or if that copy is damaged or missing.
+ * Lets a member discard its copy of the cluster's metadata, keep its partitions, and join again under the same node id.
+ * Needed after a recovery on another node, or if that copy is damaged or missing.
  */
 public final class Rejoin {
 
     private Rejoin() {}
 
-    /** Whether there is anything to rejoin. */
+    /** Returns whether the node has been a cluster member. */
     public static boolean isPossible(Path quorum) {
         return Files.exists(quorum) || Membership.isRecorded(quorum) || isPending(quorum);
     }
 
-    /** For a node that is not running. @return where its copy of the metadata is now; empty if it had none */
+    /**
+     * Prepares the rejoin of a stopped node.
+     *
+     * @return where its copy of the metadata was moved; empty if it had none
+     */
     public static Optional<Path> prepare(Path quorum, long wallMillis) throws IOException {
         DurableFile.replace(marker(quorum), "");
         Optional<Path> kept = Optional.empty();
@@ -34,20 +38,20 @@ public final class Rejoin {
         return kept;
     }
 
-    /** Whether it was prepared, and the node has not registered since. */
+    /** Returns whether a rejoin was prepared and the node has not registered since. */
     public static boolean isPending(Path quorum) {
         return Files.exists(marker(quorum));
     }
 
-    /** @throws IllegalStateException if no address is given, or that of a cluster which the node's records do not fit */
+    /** @throws IllegalStateException if no address is given, or the node's data does not belong to that cluster */
     public static Joining ask(Path quorum, String clusterId, Optional<String> join, Recognition recognition) {
-        String address = join.orElseThrow(() -> new IllegalStateException("this node is to rejoin cluster " + clusterId
+        String address = join.orElseThrow(() -> new IllegalStateException("this node must rejoin cluster " + clusterId
                 + "; start it with --join and the address of a running node"));
         Joining joining = Joining.ask(address, recognition);
         Lineage own = Lineage.read(quorum.getParent(), clusterId);
         if (!own.leadsTo(joining.lineage())) {
-            throw new IllegalStateException("cannot rejoin " + address + ": it is of cluster " + joining.lineage().name()
-                    + ", and this node's records are of " + own.name() + "; name another node, or start this one with"
+            throw new IllegalStateException("cannot rejoin " + address + ": it belongs to cluster " + joining.lineage().name()
+                    + ", but this node's data belongs to " + own.name() + "; join another node, or start this one with"
                     + " an empty data directory");
         }
         return joining;

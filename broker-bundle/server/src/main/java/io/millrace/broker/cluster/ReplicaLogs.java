@@ -15,16 +15,16 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the running replicas of offline partitions say of their logs. */
+/** The log information that the live replicas of offline partitions report. */
 final class ReplicaLogs {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogs.class);
-    /** A replica answers only once it has applied the loss of the leader, which may take it a moment longer. */
+    /** A replica responds only after it has applied the loss of the leader, which may take a moment. */
     private static final int ATTEMPTS = 20;
 
     private static final long RETRY_MILLIS = 50;
 
-    /** Asks one node. The future fails if there is no answer in time. */
+    /** Queries one node. The future fails on a timeout. */
     @FunctionalInterface
     interface Source {
         CompletableFuture<Map<PartitionId, ReplicaLogInfo>> describe(int node, List<PartitionId> partitions);
@@ -38,7 +38,10 @@ final class ReplicaLogs {
         this.asked = asked;
     }
 
-    /** Blocks until all have answered, or for about a second. Nobody is asked while older releases may be running. */
+    /**
+     * Blocks until all live replicas have responded, or for about a second. Sends nothing while earlier releases may be
+     * running.
+     */
     static ReplicaLogs fetch(ClusterImage image, List<PartitionId> partitions, Source source) throws InterruptedException {
         ReplicaLogs logs = new ReplicaLogs(image);
         logs.complete = image.nodes().metadataVersion() < MetadataVersion.UNCLEAN_RECOVERY;
@@ -59,7 +62,7 @@ final class ReplicaLogs {
                 try {
                     answer.join().forEach((partition, log) -> logs.add(partition, node, log));
                 } catch (CompletionException | CancellationException e) {
-                    LOG.debug("node {} does not describe its logs: {}", node, e.toString());
+                    LOG.debug("cannot fetch log information from node {}: {}", node, e.toString());
                     unreachable.add(node);
                 }
             });
@@ -89,19 +92,19 @@ final class ReplicaLogs {
         return asked.partition(asked.topic(partition.topic()).orElseThrow(), partition.index());
     }
 
-    /** Whether every running replica has answered. */
+    /** Returns whether every live replica has responded. */
     boolean isComplete() {
         return complete;
     }
 
-    /** Whether the partition still has the state, and its replicas the processes, that the logs were fetched for. */
+    /** Returns whether the partition state and its replicas' registrations are unchanged since the fetch. */
     boolean isCurrent(ClusterImage now, PartitionId partition) {
         PartitionState then = state(partition);
         return now.topic(partition.topic()).filter(topic -> now.partition(topic, partition.index()).equals(then)).isPresent()
                 && then.replicas().stream().allMatch(node -> now.nodes().node(node).equals(asked.nodes().node(node)));
     }
 
-    /** By node. */
+    /** Returns the logs by node id. */
     Map<Integer, ReplicaLogInfo> of(PartitionId partition) {
         return logs.getOrDefault(partition, Map.of());
     }

@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which processes have used a node's directories, so that an old copy of one is recognized although it is consistent.
+ * Records which processes have used a node's directories, so that a stale copy is detected even if it is consistent.
  *
- * <p>Each process adds its incarnation id before it registers. The controller knows the id that registered last: a data
- * directory without it is older than that registration. The data directory in turn knows the last id that was written
- * to each log directory, which may be on another disk.
+ * <p>Each process adds its incarnation id before it registers. The controller knows the id that registered last, so a
+ * data directory without that id predates the registration. The data directory in turn records the last id written to
+ * each log directory, which may be on another disk.
  *
- * <p>A file that cannot be written, as on a full disk, is emptied. That means "unknown".
+ * <p>A file that cannot be written, for example on a full disk, is emptied. An empty file means "unknown".
  */
 final class StartHistory {
 
@@ -34,7 +34,7 @@ final class StartHistory {
 
     private final Path file;
     private final List<String> incarnations = new ArrayList<>();
-    /** The last incarnation that each log directory has, by its path. */
+    /** The last incarnation id written to each log directory, by path. */
     private final Map<String, String> stamped = new TreeMap<>();
 
     /** False if an earlier process could not write the history. */
@@ -54,7 +54,7 @@ final class StartHistory {
         }
     }
 
-    /** Whether that log directory is known to be older than the data directory. */
+    /** Returns whether that log directory is known to be older than the data directory. */
     boolean isOldCopy(Path logDirectory) throws IOException {
         String expected = stamped.get(logDirectory.toString());
         return expected != null && !lines(logDirectory.resolve(NAME)).contains(expected);
@@ -68,7 +68,7 @@ final class StartHistory {
     Set<Uuid> started(Uuid incarnation, List<Path> logDirectories) {
         for (Path directory : logDirectories) {
             String before = stamped.remove(directory.toString());
-            // With the earlier id, which the data directory expects until it is written, too.
+            // Keep the previous id too: the data directory expects it until its own file is written.
             if (write(directory.resolve(NAME), (before == null ? "" : before + "\n") + incarnation + "\n")) {
                 stamped.put(directory.toString(), incarnation.toString());
             }
@@ -124,7 +124,7 @@ final class StartHistory {
         }
     }
 
-    /** A damaged line names no process. */
+    /** Ignores a damaged line. */
     private static List<Uuid> parse(String id) {
         try {
             return List.of(Uuid.fromString(id));

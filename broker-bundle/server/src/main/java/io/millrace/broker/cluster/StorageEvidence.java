@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node tells the controller about its logs when it registers. For one start. */
+/** Collects what a node reports to the controller about its logs when it registers. One instance per start. */
 public final class StorageEvidence {
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageEvidence.class);
@@ -35,32 +35,32 @@ public final class StorageEvidence {
         this.loss = new UnreportedLoss(directory);
     }
 
-    /** For a member of a cluster: stores what log recovery found, before a clean shutdown could hide it. */
+    /** Persists the findings of log recovery before a clean shutdown could hide them. For cluster members only. */
     public synchronized void recordRecovery() {
         Set<TopicPartition> found = new HashSet<>(store.lostPartitions());
         try {
             for (Path logDirectory : store.onlineFolders()) {
                 if (history().isOldCopy(logDirectory)) {
-                    LOG.error("log directory {} is older than this node's last start, as after a restore; its replicas"
+                    LOG.error("log directory {} is older than this node's last start, probably restored from a backup; its replicas"
                             + " will not lead before they have caught up with the others", logDirectory);
                     found.addAll(store.partitionsIn(logDirectory));
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read which processes have used the log directories: " + e, e);
+            throw new UncheckedIOException("cannot read the start history of the log directories: " + e, e);
         }
         lost = loss.record(found);
         kept = loss.record(store.isAsClosed() ? Kept.ALL : Kept.DURABLE);
     }
 
-    /** This process is about to register. Durable on return. */
+    /** Records that this process is about to register. Durable on return. */
     synchronized void registering(Uuid incarnation) {
         Set<TopicPartition> present =
                 store.logs().stream().map(PartitionLog::topicPartition).collect(Collectors.toSet());
         report = new StorageReport(history().started(incarnation, store.onlineFolders()), present, lost);
     }
 
-    /** Its registration is committed. */
+    /** Records that this process's registration is committed. */
     synchronized void registered(Uuid incarnation) {
         history().registered(incarnation);
         loss.reported();
@@ -80,7 +80,7 @@ public final class StorageEvidence {
             history = history == null ? new StartHistory(directory) : history;
             return history;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read which processes have used " + directory + ": " + e, e);
+            throw new UncheckedIOException("cannot read the start history in " + directory + ": " + e, e);
         }
     }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
-/** A {@link StorageReport} in a registration request, as a record that every release can skip. It is never stored. */
+/** Encodes a {@link StorageReport} in a registration request, as a record that any release can skip. Never stored. */
 final class StorageReportCodec {
 
     private static final String KIND = "storage-report";
@@ -41,7 +41,7 @@ final class StorageReportCodec {
         return new MetadataRecord.ValueSet(KIND, "", bytes.toByteArray());
     }
 
-    /** The registration with the report that is among these records, if there is one. */
+    /** Returns the registration with the storage report from these records, if they contain one. */
     static Registration with(Registration base, List<MetadataRecord> records) {
         for (MetadataRecord record : records) {
             if (record instanceof MetadataRecord.ValueSet value && value.kind().equals(KIND)) {
@@ -62,7 +62,7 @@ final class StorageReportCodec {
             return new Registration(base.node(), base.incarnation(), base.addresses(), base.rack(), base.logDirs(),
                     base.features(), base.previousEpoch(), kept, report);
         } catch (IOException e) {
-            throw new UncheckedIOException("the storage report of node " + base.node() + " is cut short", e);
+            throw new UncheckedIOException("the storage report of node " + base.node() + " is truncated", e);
         }
     }
 

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Marker files for what log recovery found and the controller does not know yet. Recovery repairs the logs, so a node
- * that restarts before it has registered would otherwise report complete logs and could be elected leader. Those for
- * the whole node are empty, so that they can be created on a full disk.
+ * Marker files for data loss that log recovery found and the controller does not know of yet. Recovery repairs the
+ * logs, so a node that restarts before it has registered would otherwise report complete logs and could be elected
+ * leader. The node-wide markers are empty, so that they can be created on a full disk.
  */
 public final class UnreportedLoss {
 
@@ -72,7 +72,7 @@ public final class UnreportedLoss {
         return Set.copyOf(all.keySet());
     }
 
-    /** The node's registration is committed. */
+    /** Deletes the markers once the node's registration is committed. */
     public void reported() {
         try {
             boolean lost = Files.deleteIfExists(lostRecords);

@@ -12,12 +12,12 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
- * Who is in the quorum: the registered nodes. One of one or two nodes votes, three of up to four, five of more. Two
- * voters are worse than one, and many are slow.
+ * Keeps the quorum's members in line with the registered nodes. A cluster of one or two nodes has one voter, of three
+ * or four nodes three voters, and a larger one five. Two voters are less available than one, and many are slow.
  */
 final class Voters {
 
-    /** The controller asks again at its next tick if the change is still needed. */
+    /** The controller retries at its next tick if the change is still needed. */
     private static final long ASK_MILLIS = 100;
 
     enum Action {
@@ -34,13 +34,15 @@ final class Voters {
         return members < 3 ? 1 : members < 5 ? 3 : 5;
     }
 
-    /** Takes the next step towards the members that the metadata calls for. Does not block. */
+    /** Requests the next membership change that the metadata calls for. Does not block. */
     static void reconcile(Quorum quorum, Supplier<ClusterNodes> newest) {
-        // Any other node may know members whose registrations it has not applied yet, as during its start.
+        // Only the leader may decide. Another node may know members whose registrations it has not applied yet, for
+        // example during startup.
         if (!quorum.isLeader()) {
             return;
         }
-        // In this order: a node is registered before it is admitted, so a new member is never taken for a removed one.
+        // Read the members first: a node registers before it is added, so a new member is never mistaken for a removed
+        // one.
         List<Member> members = quorum.members();
         ClusterNodes nodes = newest.get();
         next(members, node -> nodes.node(node).isPresent(), nodes::isLive)
@@ -61,7 +63,7 @@ final class Voters {
                 && members.stream().filter(Member::isVoter).count() <= wanted(members.size());
     }
 
-    /** @return empty if the members are right, or no learner is there to be promoted */
+    /** Returns the next change; empty if none is needed, or no live learner can be promoted. */
     static Optional<Change> next(List<Member> members, IntPredicate registered, IntPredicate live) {
         Optional<Member> removed = members.stream().filter(member -> !registered.test(member.node())).findFirst();
         if (removed.isPresent()) {

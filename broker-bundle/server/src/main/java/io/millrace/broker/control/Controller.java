@@ -18,32 +18,39 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Decides for the cluster as long as its node leads the quorum. Has no thread and no clock: who uses it calls it from one thread at a time, commits the
- * records of a decision as one, tells it the image they make by {@link #follow}, and only then asks for the next decision. If it is unknown whether
- * records were committed, this controller must go and a new one start from an image that has all. A decision may also be refused, since another node
- * changed the image first. So nothing here counts on a decision before an image has it.
+ * The controller's decisions: broker registration, heartbeats, broker fencing, and the leader elections that follow
+ * from them.
  *
- * <p>An answer to a heartbeat may leave the node only while the quorum grants that this node leads it: the leases of a next controller begin when it
- * starts, and the last answer of this one must be from before.
+ * <p>This class has no thread and no clock. The caller uses it from one thread at a time, commits the records of a
+ * decision atomically, passes the resulting image to {@link #onCommit}, and only then asks for the next decision. If
+ * the outcome of a commit is unknown, the caller must discard this controller and create a new one from an up-to-date
+ * image. A commit can also be rejected because another node changed the image first, so nothing here relies on a
+ * decision before an image contains it.
+ *
+ * <p>A heartbeat response may be sent only while this node holds the quorum's leader lease. The next controller's
+ * leases start when it takes over, and this controller's last response must precede that.
  */
 public final class Controller {
 
     private final long firstIndex;
-    /** Index of the metadata that fenced a node. Until the node knows that, it may think that it leads what others lead by now. */
+    /**
+     * The metadata index at which each node was fenced. Until it has applied that index, the node may believe that it
+     * still leads partitions which have new leaders.
+     */
     private final Map<Integer, Long> fencedAt = new HashMap<>();
     /** Nodes from which this controller has had a heartbeat. */
     private final Set<Integer> heard = new HashSet<>();
     /** Nodes that have asked to register while the image still shows their former process as running. */
     private final Set<Integer> restarting = new HashSet<>();
-    /** Processes that registrations have named as earlier ones. A request of one of them is a late message. */
+    /** Incarnations that a later registration has listed as its predecessors. Their requests are stale. */
     private final Set<Uuid> predecessors = new HashSet<>();
     private ClusterImage image;
     private Leases leases;
 
     /**
-     * @param image everything that was committed before
-     * @param index of the last record in it
-     * @param now   in milliseconds from any beginning, as everywhere here
+     * @param image all committed metadata
+     * @param index the index of the last record in the image
+     * @param now monotonic time in milliseconds, as everywhere in this class
      */
     public Controller(ClusterImage image, long index, LeaseTimes times, long now) {
         this.image = image;
@@ -51,7 +58,7 @@ public final class Controller {
         this.leases = Leases.granted(times, image.nodes().live(), now);
     }
 
-    /** The records of the last decision are committed, up to that index. */
+    /** Advances to the image that is committed up to that index. */
     public void follow(ClusterImage next, long nextIndex) {
         for (NodeImage node : next.nodes().all()) {
             if (node.fenced() && image.nodes().node(node.id()).filter(before -> before.fenced() && before.epoch() == node.epoch()).isEmpty()) {
@@ -67,20 +74,20 @@ public final class Controller {
         return image;
     }
 
-    /** When {@link #onTime} has something to do. */
+    /** Returns when the next lease expires, and {@link #fenceExpired} has work to do. */
     public long nextDeadline() {
         return leases.nextEnd();
     }
 
-    /** Fences the nodes that were silent too long. */
+    /** Broker fencing: fences the nodes whose leases have expired. */
     public Decision onTime(long now) {
-        // The last decision of the controller before this one may have let a node in.
+        // The previous controller's last decision may have unfenced a node.
         leases = leases.withNew(image.nodes().live(), now);
         List<Integer> silent = leases.expired(now);
         return Decision.done(silent.isEmpty() ? List.of() : fenced(silent));
     }
 
-    /** Nobody listens where the node was, so its process is dead for sure: no need to wait for the end of its lease. */
+    /** Fences a node without waiting for its lease to expire, because its process is dead or shutting down. */
     public Decision gone(int node, long epoch) {
         if (!image.nodes().isLive(node, epoch)) {
             return Decision.done(List.of());
@@ -88,7 +95,10 @@ public final class Controller {
         return Decision.done(fenced(List.of(node)));
     }
 
-    /** Renews the lease. The node has one from the answer on if it is not fenced in the image that the decision's records make. */
+    /**
+     * Renews the node's lease, and unfences the node once it has caught up. The response grants a lease if the node is
+     * unfenced after the decision's records are applied.
+     */
     public Decision heartbeat(Heartbeat beat, long now) {
         NodeImage node = image.nodes().node(beat.node()).orElse(null);
         if (node == null) {
@@ -114,15 +124,17 @@ public final class Controller {
     }
 
     /**
-     * A node comes, fenced, under a new epoch. What it led others lead, and {@link RestartedNode} decides where it may lead again.
+     * Registers a node, fenced, with a new broker epoch. Its partitions get new leaders, and {@link RestartedNode}
+     * decides which of them it may lead again.
      *
-     * @return with the error {@code DUPLICATE_BROKER_REGISTRATION} if another process has that id and a lease, {@code UNSUPPORTED_VERSION} if its release
-     *         is too old, {@code INVALID_REGISTRATION} if it has been replaced, {@code NOT_CONTROLLER} if it is to ask again
+     * @return a decision with the error {@code DUPLICATE_BROKER_REGISTRATION} if another process has that id and a
+     *     lease, {@code UNSUPPORTED_VERSION} if its release is too old, {@code INVALID_REGISTRATION} if it has been
+     *     replaced, or {@code NOT_CONTROLLER} if it must retry
      */
     public Decision register(Registration asked, long now) {
         NodeImage before = image.nodes().node(asked.node()).orElse(null);
         if (before != null && before.incarnation().equals(asked.incarnation())) {
-            // It did not hear the answer.
+            // A retry after a lost response.
             return Decision.done(List.of());
         }
         if (predecessors.contains(asked.incarnation())) {
@@ -134,8 +146,9 @@ public final class Controller {
         if (NodeRemoval.isReplaced(image, asked)) {
             return Decision.refused(Errors.INVALID_REGISTRATION);
         }
-        // A folder is used by one process at a time, so who knows the last epoch comes after the one that had it. Anybody else may be a second node of
-        // that id, or a message of a process that is no more: while there is a lease, somebody may lead by it.
+        // Only one process at a time uses a data directory, so a process that knows the last broker epoch succeeds the
+        // one that held it. Any other request may come from a second node with that id, or be a stale message. It is
+        // rejected while the lease is valid, because the holder may still be leading partitions.
         boolean isSuccessor = before == null || before.epoch() == asked.previousEpoch();
         if (!isSuccessor && leases.isValid(asked.node(), now)) {
             return Decision.refused(Errors.DUPLICATE_BROKER_REGISTRATION);
@@ -168,12 +181,12 @@ public final class Controller {
         return Decision.done(records);
     }
 
-    /** Whether the node's data directory is older than its last registration, as after a restore from a backup. */
+    /** Returns whether the node's data directory predates its last registration, as after a restore from a backup. */
     public boolean isRestored(Registration asked) {
         return new RestartedNode(image, asked).isRestored();
     }
 
-    /** A leader asks for another ISR. */
+    /** Handles a leader's request to shrink or expand the ISR. */
     public Decision alter(IsrWish wish) {
         return IsrChange.decide(image, wish);
     }

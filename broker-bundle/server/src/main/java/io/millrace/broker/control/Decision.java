@@ -5,10 +5,10 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a controller answers.
+ * The result of a controller operation.
  *
- * @param error   {@link Errors#NONE} if it was done as asked
- * @param records to be committed together before the answer is given; may be empty
+ * @param error {@link Errors#NONE} on success
+ * @param records the records to commit atomically before responding; may be empty
  */
 public record Decision(Errors error, List<MetadataRecord> records) {
 

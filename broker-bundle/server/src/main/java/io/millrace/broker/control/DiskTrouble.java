@@ -7,15 +7,19 @@ import io.millrace.broker.metadata.Replication;
 import io.millrace.broker.metadata.TopicImage;
 import java.util.List;
 
-/** A node is there, but its disk takes no records of a partition: others lead it, if they can. */
+/**
+ * Moves leadership away from a live node whose disk cannot store a partition's records, if another replica can lead.
+ */
 public final class DiskTrouble {
 
     private DiskTrouble() {
     }
 
     /**
-     * @param failed whether what the disk had cannot be read either; else it is full
-     * @return nothing if no other node can lead, since reading goes on where the disk is only full
+     * Takes the node out of the ISR and elects another leader.
+     *
+     * @param failed true if the disk has failed and cannot be read either; false if it is only full
+     * @return no records if no other node can lead, because a full disk can still serve reads
      */
     public static List<MetadataRecord> withdrawn(ClusterImage image, TopicImage topic, int partition, int node, boolean failed) {
         PartitionState state = image.partition(topic, partition);
@@ -25,16 +29,18 @@ public final class DiskTrouble {
     }
 
     /**
-     * The node has found missing or corrupt records in its log. It leaves the ISR, and the leader epoch rises so that the leader forgets how far it was.
+     * Handles missing or corrupt records in the node's log. The node leaves the ISR, and the leader epoch is bumped so
+     * that the leader forgets the replica's progress.
      *
-     * @return nothing if no other node can lead, so that there is nothing to repair the log from
+     * @return no records if no other node can lead, because there is then no source for a repair
      */
     public static List<MetadataRecord> damaged(ClusterImage image, TopicImage topic, int partition, int node) {
         PartitionState state = image.partition(topic, partition);
         Election others = new Election(id -> id != node && image.nodes().isLive(id), Replication.minIsr(image, topic, state.established()));
         PartitionState next = others.lost(state, node);
         if (!next.hasLeader()) {
-            // A replica that cannot get past the damage never joins the ISR, though it may have all that is committed: the logs are compared.
+            // A follower that cannot replicate past the damage never joins the ISR, although it may have all committed
+            // records. Unclean recovery then compares the logs.
             if (state.leader() != node || state.lastKnownElr().stream().noneMatch(image.nodes()::isLive)) {
                 return List.of();
             }

@@ -8,15 +8,16 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Who leads a partition and who is in sync, by who is there. A leader has every acknowledged record: it comes from the ISR, or else from those that
- * left it when nothing was acknowledged any more (KIP-966).
+ * Computes a partition's leader, ISR and eligible leader replicas (ELR) from the live nodes. A leader must have every
+ * acknowledged record, so it comes from the ISR or, failing that, from the ELR: the replicas that left the ISR when it
+ * was too small to acknowledge records (KIP-966).
  *
- * @param live   the nodes that have a lease
- * @param minIsr how many replicas acknowledge, at most as many as there are
+ * @param live the unfenced nodes
+ * @param minIsr the effective {@code min.insync.replicas}, at most the number of replicas
  */
 record Election(IntPredicate live, int minIsr) {
 
-    /** @return the state itself if nothing is to change */
+    /** Shrinks the ISR to the live nodes, and elects a leader if needed. Returns the same state if nothing changes. */
     PartitionState settled(PartitionState state) {
         List<Integer> complete = complete(state);
         List<Integer> inSync = new ArrayList<>(state.isr().stream().filter(live::test).toList());
@@ -30,18 +31,18 @@ record Election(IntPredicate live, int minIsr) {
         return changed(state, leader, inSync, eligible(complete, inSync));
     }
 
-    /** With a member in sync or without: the leader knows, and said so. */
+    /** Applies the ISR shrink or ISR expansion that the leader requested, and updates the ELR. */
     PartitionState withIsr(PartitionState state, List<Integer> inSync) {
         return state.withIsr(inSync, eligible(complete(state), inSync));
     }
 
-    /** As {@link #settled}, when that node does not have any more what it had. */
+    /** Like {@link #elect}, for a node that has lost records: it leaves the ISR, the ELR and the last known ELR. */
     PartitionState lost(PartitionState state, int node) {
         boolean had = state.presumedComplete().contains(node);
         return settled(had ? ineligible(state, node).withLastKnownElr(without(state.lastKnownElr(), node)) : state);
     }
 
-    /** As {@link #settled}, when that node may have lost records without noticing it: it moves to the last known ELR. */
+    /** Like {@link #elect}, for a node that may have lost records undetected: it moves to the last known ELR. */
     PartitionState unverified(PartitionState state, int node) {
         if (!complete(state).contains(node)) {
             return settled(state);
@@ -60,12 +61,12 @@ record Election(IntPredicate live, int minIsr) {
         return inSync.equals(state.isr()) && eligible.equals(state.elr()) ? state : state.withIsr(inSync, eligible);
     }
 
-    /** Once enough are in sync records are acknowledged again, which the others lack. */
+    /** The ELR is empty once the ISR reaches the minimum: records are then acknowledged that other replicas lack. */
     private List<Integer> eligible(List<Integer> complete, List<Integer> inSync) {
         return inSync.size() >= minIsr ? List.of() : complete.stream().filter(node -> !inSync.contains(node)).toList();
     }
 
-    /** Those that have every acknowledged record. */
+    /** Returns the replicas that have every acknowledged record. */
     private static List<Integer> complete(PartitionState state) {
         return state.replicas().stream().filter(node -> state.isr().contains(node) || state.elr().contains(node)).toList();
     }

@@ -9,7 +9,10 @@ import io.millrace.broker.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Topics whose creator named no number of replicas get as many as is usual with so many nodes. Internal topics come first, then a few at a time. */
+/**
+ * Adds replicas to topics that were created without a replication factor, up to the default for the cluster's size.
+ * Works in batches, internal topics first.
+ */
 public final class Growth {
 
     private static final int AT_ONCE = 200;
@@ -17,7 +20,7 @@ public final class Growth {
     private Growth() {
     }
 
-    /** @return the next partitions that get replicas; they are in sync once they have everything */
+    /** Returns the next batch of reassignments. The new replicas join the ISR once they have caught up. */
     public static List<MetadataRecord> next(ClusterImage image) {
         int wanted = Replication.factor(image.nodes().live().size());
         List<MetadataRecord> grown = new ArrayList<>();

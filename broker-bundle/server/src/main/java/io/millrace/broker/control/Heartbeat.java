@@ -1,10 +1,10 @@
 package io.millrace.broker.control;
 
 /**
- * A node says that it is there.
+ * A broker heartbeat.
  *
- * @param epoch   of its registration
- * @param applied index of the last metadata that it follows
+ * @param epoch the broker epoch of the node's registration
+ * @param appliedIndex the index of the last metadata that it has applied
  */
 public record Heartbeat(int node, long epoch, long applied) {
 }

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Whether a leader gets the ISR that it asks for: compare and set on the partition epoch, with Kafka's errors. */
+/**
+ * Validates and applies a leader's ISR shrink or ISR expansion: a compare-and-set on the partition epoch, with Kafka's
+ * error codes. Leader fencing rejects a request with a stale leader epoch or broker epoch.
+ */
 public final class IsrChange {
 
     private IsrChange() {
@@ -31,7 +34,8 @@ public final class IsrChange {
         }
         int minIsr = Replication.minIsr(image, topic.get(), state.established());
         List<Integer> inSync = state.replicas().stream().filter(wish.isr()::containsKey).toList();
-        // A new partition epoch even if the members are the same: a copy of an earlier wish that is still on its way must not be granted any more.
+        // Bump the partition epoch even if the ISR is unchanged, so that an earlier request still in flight is
+        // rejected.
         return Decision.done(List.of(new MetadataRecord.PartitionSet(wish.topic(), wish.index(),
                 new Election(image.nodes()::isLive, minIsr).withIsr(state, inSync))));
     }
@@ -44,7 +48,7 @@ public final class IsrChange {
             return Errors.FENCED_LEADER_EPOCH;
         }
         if (wish.leaderEpoch() > state.leaderEpoch() || wish.partitionEpoch() > state.partitionEpoch()) {
-            // The leader has heard of later metadata than this controller, so there is another one.
+            // The leader has seen newer metadata than this controller, so there is a newer controller.
             return Errors.NOT_CONTROLLER;
         }
         if (wish.partitionEpoch() < state.partitionEpoch()) {

@@ -4,10 +4,11 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A leader asks for another ISR (Kafka's AlterPartition). It takes effect only if the partition is still as the leader knew it.
+ * A leader's request to shrink or expand the ISR (Kafka's AlterPartition). It takes effect only if the partition state
+ * is still the one that the leader saw.
  *
- * @param leaderNodeEpoch of the leader's registration
- * @param isr             the members wished for, each with the epoch of the registration that it fetched with (KIP-903)
+ * @param leaderBrokerEpoch the broker epoch of the leader
+ * @param isr the proposed ISR, with the broker epoch under which each member replicated (KIP-903)
  */
 public record IsrWish(Uuid topic, int index, int leader, long leaderNodeEpoch, int leaderEpoch, int partitionEpoch, Map<Integer, Long> isr) {
 

@@ -1,12 +1,12 @@
 package io.millrace.broker.control;
 
 /**
- * How long nodes may be silent, in milliseconds. Only durations on one machine are compared, never clocks.
+ * The timeouts of broker fencing, in milliseconds. Only durations on one machine are compared, never clocks.
  *
- * @param heartbeat from one heartbeat of a node to the next
- * @param own       a node fences itself so long after it sent the last heartbeat that was answered
- * @param granted   the controller fences a node so long after it heard the last one: more than {@code own}, so that a node is silent before another
- *                  one takes its place
+ * @param heartbeatInterval the time between a node's heartbeats
+ * @param selfFenceTimeout a node fences itself this long after it sent its last acknowledged heartbeat
+ * @param sessionTimeout the controller fences a node this long after it received the last heartbeat. Longer than
+ *     {@code selfFenceTimeout}, so that a leader has stopped before another replaces it
  */
 public record LeaseTimes(long heartbeat, long own, long granted) {
 
@@ -14,8 +14,8 @@ public record LeaseTimes(long heartbeat, long own, long granted) {
 
     public LeaseTimes {
         if (heartbeat < 1 || own <= heartbeat || granted <= own) {
-            throw new IllegalArgumentException("a heartbeat every " + heartbeat + " ms, a lease of " + own + " ms and its end after " + granted
-                    + " ms: each must be longer than the one before");
+            throw new IllegalArgumentException("invalid lease times: heartbeat interval " + heartbeat + " ms, self-fence timeout " + own + " ms, session timeout " + granted
+                    + " ms; each must be longer than the one before");
         }
     }
 }

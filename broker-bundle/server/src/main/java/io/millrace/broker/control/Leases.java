@@ -9,7 +9,7 @@ import java.util.TreeMap;
 final class Leases {
 
     private final LeaseTimes times;
-    /** When they end, in milliseconds of the controller's clock. */
+    /** The expiry times, in milliseconds on the controller's clock. */
     private final TreeMap<Integer, Long> ends;
 
     private Leases(LeaseTimes times, TreeMap<Integer, Long> ends) {
@@ -17,12 +17,12 @@ final class Leases {
         this.ends = ends;
     }
 
-    /** A new controller does not know when nodes were heard last, so each has a whole lease. */
+    /** A new controller does not know when the last heartbeats arrived, so it grants each node a full lease. */
     static Leases granted(LeaseTimes times, Collection<Integer> nodes, long now) {
         return new Leases(times, new TreeMap<>()).withNew(nodes, now);
     }
 
-    /** With a whole lease for each of these nodes that never had one. */
+    /** Adds a full lease for each of these nodes that has none. */
     Leases withNew(Collection<Integer> nodes, long now) {
         TreeMap<Integer, Long> more = new TreeMap<>(ends);
         nodes.forEach(node -> more.putIfAbsent(node, now + times.granted()));
@@ -35,7 +35,7 @@ final class Leases {
         return new Leases(times, changed);
     }
 
-    /** Without those of other nodes. */
+    /** Retains only the leases of these nodes. */
     Leases of(Collection<Integer> nodes) {
         TreeMap<Integer, Long> fewer = new TreeMap<>(ends);
         fewer.keySet().retainAll(nodes);
@@ -50,7 +50,7 @@ final class Leases {
         return ends.entrySet().stream().filter(lease -> lease.getValue() <= now).map(Map.Entry::getKey).toList();
     }
 
-    /** When the next one ends; {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the next expiry time; {@link Long#MAX_VALUE} if there is no lease. */
     long nextEnd() {
         return ends.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
     }

@@ -11,10 +11,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
-/** A node is gone for good: its place is free for another one. */
+/** Unregisters a node permanently, which frees its id for another node. */
 public final class NodeRemoval {
 
-    /** Kind of the shared values that name the log directories of unregistered nodes. */
+    /** The kind of the shared values that list the log directories of unregistered nodes. */
     private static final String REMOVED_DIRECTORY = "removed-log-directory";
     private static final byte[] PRESENT = {};
 
@@ -22,11 +22,11 @@ public final class NodeRemoval {
     }
 
     /**
-     * @throws BrokerIdNotRegisteredException if there is no such node
-     * @throws InvalidRequestException        if it runs, or is the last one known to have all records of a partition
+     * @throws BrokerIdNotRegisteredException if the node is not registered
+     * @throws InvalidRequestException if it is running, or is the last node known to have all records of a partition
      */
     public static List<MetadataRecord> of(ClusterImage image, int node) {
-        NodeImage removed = image.nodes().node(node).orElseThrow(() -> new BrokerIdNotRegisteredException("there is no node " + node));
+        NodeImage removed = image.nodes().node(node).orElseThrow(() -> new BrokerIdNotRegisteredException("node " + node + " is not registered"));
         if (!removed.fenced()) {
             throw new InvalidRequestException("node " + node + " is running; stop it first");
         }
@@ -37,7 +37,8 @@ public final class NodeRemoval {
                 if (state.replicas().contains(node)) {
                     requireOtherCopy(state, node, topic.name() + "-" + index);
                     boolean hasSpareNode = !state.replicas().containsAll(image.nodes().live());
-                    // Without a requested replication factor the replicas follow the number of nodes, and Growth restores them.
+                    // Without an explicit replication factor the replica count follows the cluster's size, and
+                    // ReplicaExpansion restores it.
                     records.add(new MetadataRecord.PartitionSet(topic.id(), index, without(state, node, hasSpareNode || !image.followsNodes(topic))));
                 }
             }
@@ -47,7 +48,7 @@ public final class NodeRemoval {
         return records;
     }
 
-    /** Whether the disk of an unregistered node comes back under an id that another node has by now. */
+    /** Returns whether an unregistered node's disk returns under an id that now belongs to another node. */
     static boolean isReplaced(ClusterImage image, Registration asked) {
         List<Uuid> current = image.nodes().node(asked.node()).map(NodeImage::logDirs).orElse(asked.logDirs());
         return asked.logDirs().stream().noneMatch(current::contains)
@@ -59,8 +60,8 @@ public final class NodeRemoval {
             throw new InvalidRequestException("node " + node + " has records of " + partition + " that no other node has; start it, or delete the topic");
         }
         if (state.presumedComplete().equals(List.of(node))) {
-            throw new InvalidRequestException("node " + node + " may have records of " + partition + " that no other node has; start it, or give those"
-                    + " records up with 'millrace cluster elect --unclean'");
+            throw new InvalidRequestException("node " + node + " may have records of " + partition + " that no other node has; start it, or discard those"
+                    + " records with 'millrace cluster elect --unclean'");
         }
     }
 

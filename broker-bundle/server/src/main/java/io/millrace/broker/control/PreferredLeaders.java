@@ -8,20 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives partitions back to the nodes that are to lead them, so that the work is spread again after nodes were away. */
+/** Preferred leader election: moves leadership back to the preferred replicas, to rebalance after an outage. */
 public final class PreferredLeaders {
 
     private PreferredLeaders() {
     }
 
-    /** @return the state in which the preferred node leads; empty if it does, or cannot */
+    /** Returns the state with the preferred replica as leader; empty if it already is, or cannot be. */
     public static Optional<PartitionState> elected(ClusterImage image, PartitionState state) {
         int preferred = state.replicas().getFirst();
         boolean can = state.hasLeader() && state.leader() != preferred && state.isr().contains(preferred) && image.isLive(preferred);
         return can ? Optional.of(state.ledBy(preferred, state.isr(), state.elr())) : Optional.empty();
     }
 
-    /** All at once. */
+    /** Returns the elections for all partitions in one batch. */
     public static List<MetadataRecord> next(ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicImage topic : image.topics()) {

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Moves a partition to other nodes (KIP-455): first it is on the old and the new ones, and when the new ones are in sync it leaves the old ones. No record is
- * on fewer nodes meanwhile than before.
+ * Partition reassignment (KIP-455). The partition first has both the old and the new replicas; the old ones are removed
+ * once the new ones are in the ISR. No record has fewer copies during the move than before it.
  */
 public final class Reassignment {
 
@@ -21,9 +21,9 @@ public final class Reassignment {
     }
 
     /**
-     * Starts a reassignment. One that is under way is cancelled first.
+     * Starts a reassignment, after cancelling any that is in progress.
      *
-     * @param target the nodes that are to have the partition, the preferred leader first
+     * @param target the new replicas, preferred leader first
      */
     public static PartitionState begin(ClusterImage image, TopicImage topic, int index, List<Integer> target) {
         PartitionState state = image.partition(topic, index);
@@ -42,7 +42,7 @@ public final class Reassignment {
         return !state.adding().isEmpty() || !state.removing().isEmpty();
     }
 
-    /** How many replicas the partition has when a move that is under way is done. */
+    /** Returns the replication factor that the partition will have once any reassignment completes. */
     public static int factor(PartitionState state) {
         return state.replicas().size() - state.removing().size();
     }
@@ -58,13 +58,13 @@ public final class Reassignment {
         boolean needed = state.adding().contains(state.leader())
                 || original.stream().filter(node -> state.isr().contains(node) || state.elr().contains(node)).count()
                         < Replication.minIsr(image, topic, original.size());
-        // If no replica is known to be complete, any may have the most.
+        // If no replica is known to be complete, any of them may have the longest log.
         List<Integer> stay = state.replicas().stream()
                 .filter(node -> original.contains(node) || needed && (complete.isEmpty() || complete.contains(node))).toList();
         return begin(state, stay, original);
     }
 
-    /** What is done by now: records for partitions whose new nodes are in sync. */
+    /** Returns the records that complete the reassignments whose new replicas are in the ISR. */
     public static List<MetadataRecord> completed(ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicImage topic : image.topics()) {

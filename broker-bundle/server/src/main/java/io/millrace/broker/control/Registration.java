@@ -6,28 +6,31 @@ import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A node has started and says who it is. The components that {@link io.millrace.broker.metadata.NodeImage} has, too, are as there.
+ * A broker registration. Components shared with {@link io.millrace.broker.metadata.NodeImage} are described there.
  *
- * @param previousEpoch of the last registration that its data folder knows of; -1 if of none
- * @param kept          what it still has of the records that it had when a registration of it was last answered: the worst of all its starts since then.
- *                      It holds for all partitions beside those that {@code storage} names as lost
+ * @param previousEpoch the broker epoch of the last registration known to its data directory; -1 if none
+ * @param logCondition the worst condition of its logs over all starts since its last acknowledged registration. It
+ *     applies to all partitions except those that {@code storage} lists as lost
  */
 public record Registration(int node, Uuid incarnation, List<Address> addresses, String rack, List<Uuid> logDirs, Map<String, Short> features,
         long previousEpoch, Kept kept, StorageReport storage) {
 
-    /** Of a release that does not report on its storage. */
+    /** Creates the registration of a release that sends no storage report. */
     public Registration(int node, Uuid incarnation, List<Address> addresses, String rack, List<Uuid> logDirs, Map<String, Short> features,
             long previousEpoch, Kept kept) {
         this(node, incarnation, addresses, rack, logDirs, features, previousEpoch, kept, StorageReport.NONE);
     }
 
-    /** What a node still has after it stopped. */
+    /** The condition of a node's logs after it stopped. The ordinals are sent in messages; do not reorder. */
     public enum Kept {
-        /** Everything: it was stopped in order. */
+        /** A clean shutdown: all records are present. */
         ALL,
-        /** What was on stable storage: it was killed, or power failed. What topics with {@code write.caching} acknowledged may be gone. */
+        /**
+         * An unclean shutdown (a kill or a power loss): the synced records are present. Records acknowledged with
+         * {@code write.caching} may be lost.
+         */
         DURABLE,
-        /** Less than that: a log was damaged. */
+        /** A log was damaged, so even synced records are lost. */
         LESS
     }
 }

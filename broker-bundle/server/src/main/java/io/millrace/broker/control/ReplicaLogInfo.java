@@ -3,11 +3,11 @@ package io.millrace.broker.control;
 import java.util.List;
 
 /**
- * A replica's log while its partition has no leader, so that it does not change (KIP-966).
+ * Describes a replica's log while its partition has no leader, so that the log cannot change (KIP-966).
  *
- * @param leaderEpoch of the partition state without a leader that the replica has applied
- * @param highWatermark as far as the replica knows it
- * @param epochs the last leader epochs that have records in the log, the newest first; the first ends where the log ends
+ * @param leaderEpoch the leader epoch of the leaderless partition state that the replica has applied
+ * @param highWatermark the high watermark as far as the replica knows it
+ * @param epochs the last leader epochs that have records in the log, newest first; the first ends at the log end offset
  * @param damaged whether records before the end are known to be missing or corrupt
  * @param writeCaching whether it acknowledges records that are only in memory
  */
@@ -26,12 +26,12 @@ public record ReplicaLogInfo(
         epochs = List.copyOf(epochs);
     }
 
-    /** Of the last record; -1 if there is none. */
+    /** Returns the leader epoch of the last record; -1 if there is none. */
     int lastEpoch() {
         return epochAt(endOffset - 1);
     }
 
-    /** Whether this log has the records that the other has before that offset; false if that is unknown. */
+    /** Returns whether this log has all records that the other has before that offset; false if unknown. */
     boolean contains(ReplicaLogInfo other, long offset) {
         int epoch = other.epochAt(offset - 1);
         return offset == 0 || endOffset >= offset && epoch >= 0 && epochAt(offset - 1) == epoch;

@@ -18,7 +18,7 @@ public final class ReplicaReplacement {
 
     private ReplicaReplacement() {}
 
-    /** The next reassignments that replace a replica of an unregistered node. */
+    /** Returns the next batch of reassignments that replace replicas of unregistered nodes. */
     public static List<MetadataRecord> next(ClusterImage image) {
         List<MetadataRecord> records = new ArrayList<>();
         Placement placement = null;
@@ -56,7 +56,7 @@ public final class ReplicaReplacement {
         if (target.size() == staying.size()) {
             return state;
         }
-        // Vacancies for which there is no node yet stay.
+        // Unregistered replicas stay in the assignment until a node is available to replace them.
         wanted.stream().filter(node -> !staying.contains(node)).limit(wanted.size() - target.size()).forEach(target::add);
         return Reassignment.begin(image, topic, index, target);
     }

@@ -10,13 +10,13 @@ import java.util.Collections;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How far the controller trusts each log of a node that registers.
+ * Decides how far the controller trusts each log of a node that registers.
  *
  * <ul>
- *   <li>A log that was closed cleanly by the node's last process, and is as it was left, stays eligible to lead.
+ *   <li>A log that the node's last process closed cleanly, and that is unchanged since, stays eligible to lead.
  *   <li>A log that is known to lack records is no longer eligible.
- *   <li>Any other log looks intact but cannot prove it: after a crash, a node cannot tell its own files from a
- *       snapshot of them. It moves to the last known ELR, and leads only through {@link UncleanRecovery}.
+ *   <li>Any other log looks intact but cannot prove it: after a crash, a node cannot distinguish its own files from a
+ *       snapshot of them. It moves to the last known ELR, and can lead only through {@link UncleanRecovery}.
  * </ul>
  */
 final class RestartedNode {
@@ -33,19 +33,19 @@ final class RestartedNode {
         NodeImage before = image.nodes().node(registration.node()).orElse(null);
         this.lostDirectory = before != null && !registration.logDirs().containsAll(before.logDirs());
         this.lostAllDirectories = lostDirectory && Collections.disjoint(registration.logDirs(), before.logDirs());
-        // A release without a version does not keep the history, so after a rollback it has a gap.
+        // A release without a metadata version keeps no start history, so a rollback leaves a gap in it.
         this.restored = before != null
                 && MetadataVersion.supportedBy(before.features()) >= MetadataVersion.UNCLEAN_RECOVERY
                 && !registration.storage().incarnations().isEmpty()
                 && !registration.storage().incarnations().contains(before.incarnation());
     }
 
-    /** Whether its data directory is older than its last registration. */
+    /** Returns whether the node's data directory predates its last registration. */
     boolean isRestored() {
         return restored && !lostAllDirectories;
     }
 
-    /** The partition's state after the registration. */
+    /** Returns the partition's state after the registration. */
     PartitionState apply(Election election, TopicImage topic, int index, PartitionState state) {
         int node = registration.node();
         if (!state.replicas().contains(node)) {

@@ -5,16 +5,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /**
- * What a node found on its disks when it started.
+ * The state of a node's disks at startup.
  *
- * @param incarnations the processes that may have registered last, as far as the data directory knows; if the
- *     controller knows a later one, the directory is an old copy. Empty if the directory has no such history
- * @param present the partitions of which it has a log
- * @param lost the partitions of which it is known to lack records that it once had
+ * @param incarnations the processes that may have registered last, according to the data directory; if the controller
+ *     knows a later one, the directory is a stale copy. Empty if the directory has no start history
+ * @param present the partitions for which it has a log
+ * @param lost the partitions for which it is known to have lost records
  */
 public record StorageReport(Set<Uuid> incarnations, Set<TopicPartition> present, Set<TopicPartition> lost) {
 
-    /** Of a release that does not report. */
+    /** The report of a release that sends none. */
     public static final StorageReport NONE = new StorageReport(Set.of(), Set.of(), Set.of());
 
     public StorageReport {

@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Elects the running replica with the longest log, because the user would rather lose records than wait. */
+/** Unclean leader election: elects the live replica with the longest log, which may lose acknowledged records. */
 public final class UncleanElection {
 
     public static final String ENABLE = "unclean.leader.election.enable";
 
     private UncleanElection() {}
 
-    /** @param byDefault the setting of the controller's node, for topics that have none */
+    /** @param byDefault the controller node's setting, used for topics that do not set it */
     public static boolean isEnabled(TopicImage topic, boolean byDefault) {
         String enabled = topic.config().get(ENABLE);
         return enabled == null ? byDefault : Boolean.parseBoolean(enabled.strip());
     }
 
     /**
-     * @param logs of running replicas, by node; replicas that did not describe theirs come last
-     * @return nothing if there is a leader, or no replica is running
+     * @param logs the logs of live replicas, by node; replicas that reported none are chosen last
+     * @return no records if the partition has a leader, or no live replica
      */
     public static List<MetadataRecord> of(
             ClusterImage image, TopicImage topic, int index, Map<Integer, ReplicaLogInfo> logs) {

@@ -11,23 +11,23 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Elects a leader by comparing logs, when every running replica that should have all acknowledged records has restarted
- * after an unclean shutdown (KIP-966). Any one of them may have lost records unnoticed, so two are compared, and the
- * longer log wins. With {@code write.caching} each may have lost records, so all are compared.
+ * Elects a leader by comparing logs, when every live replica that should have all acknowledged records has restarted
+ * after an unclean shutdown (KIP-966). Any one of them may have lost records undetected, so two are compared and the
+ * longer log wins. With {@code write.caching} all may have lost records, so all are compared.
  */
 public final class UncleanRecovery {
 
     private UncleanRecovery() {}
 
-    /** Whether comparing logs could give the partition a leader now. */
+    /** Returns whether comparing logs could elect a leader now. */
     public static boolean isPossible(ClusterImage image, PartitionState state) {
         return !state.hasLeader()
                 && state.lastKnownElr().stream().filter(image.nodes()::isLive).count() >= witnesses(state);
     }
 
     /**
-     * @param logs of running replicas, by node
-     * @return nothing while the partition has to wait
+     * @param logs the logs of live replicas, by node
+     * @return no records if the partition must keep waiting
      */
     public static List<MetadataRecord> of(
             ClusterImage image, TopicImage topic, int index, Map<Integer, ReplicaLogInfo> logs) {
@@ -49,7 +49,7 @@ public final class UncleanRecovery {
         if (compared.size() < (writeCaching ? state.presumedComplete().size() : witnesses(state))) {
             return Optional.empty();
         }
-        // A later epoch alone does not prove more: its records may have been replaced by committed ones of an earlier epoch.
+        // A later epoch alone proves nothing: its records may have been replaced by committed ones of an earlier epoch.
         Comparator<Integer> order = Comparator.<Integer, Boolean>comparing(node -> compared.stream()
                         .map(logs::get)
                         .allMatch(other -> logs.get(node).contains(other, other.highWatermark())))
@@ -70,7 +70,7 @@ public final class UncleanRecovery {
         return Math.clamp(state.presumedComplete().size(), 1, 2);
     }
 
-    /** Those that describe a replica as it is in that image. */
+    /** Returns the logs that come from live replicas at the partition's current leader epoch. */
     static Map<Integer, ReplicaLogInfo> current(
             ClusterImage image, PartitionState state, Map<Integer, ReplicaLogInfo> logs) {
         return logs.entrySet().stream()
@@ -83,7 +83,7 @@ public final class UncleanRecovery {
                 .thenComparingLong(node -> logs.get(node).endOffset());
     }
 
-    /** The greatest; of equal ones the first, which is the preferred replica. */
+    /** Returns the greatest node in that order. Ties go to the first, which is the preferred replica. */
     static Optional<Integer> first(List<Integer> nodes, Comparator<Integer> order) {
         return nodes.stream().reduce((best, next) -> order.compare(next, best) > 0 ? next : best);
     }

@@ -151,7 +151,7 @@ public final class ClusterImage {
         for (MetadataRecord.PartitionSet set : sets) {
             int count = topics.existing(set.topic()).partitions();
             if (set.index() < 0 || set.index() >= count) {
-                throw new IllegalStateException("metadata journal: topic " + set.topic() + " has " + count + " partitions, none of number " + set.index());
+                throw new IllegalStateException("metadata journal: topic " + set.topic() + " has " + count + " partitions, so partition " + set.index() + " does not exist");
             }
         }
         return sets.isEmpty() ? this : new ClusterImage(starts, topics, quotas, resources, nodes, partitions.with(sets), values);

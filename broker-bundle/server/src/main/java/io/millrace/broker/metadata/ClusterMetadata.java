@@ -69,7 +69,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
             file = FileJournal.open(journal);
         } catch (IOException unusable) {
             throw new IllegalStateException("cannot open the metadata journal " + journal.toAbsolutePath() + ": " + unusable.getMessage()
-                    + "; give this user the right to read and write it", unusable);
+                    + "; give this user read and write permission on it", unusable);
         }
         try {
             return open(clusterId, self, file, store, settings);
@@ -224,7 +224,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     public LedPartition led(TopicPartition partition) {
         LedPartition led = leader(partition).orElseThrow(() -> notLed(partition));
         if (!mayLead.getAsBoolean()) {
-            throw new NotLeaderOrFollowerException(partition + ": this node does not reach the others, which may have another leader by now");
+            throw new NotLeaderOrFollowerException(partition + ": this node has lost contact with the controller, so another node may be the leader by now");
         }
         return led;
     }
@@ -266,7 +266,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     private ApiException notLed(TopicPartition partition) {
         return partition(partition).filter(state -> state.leader() != self.id())
                 .<ApiException>map(state -> new NotLeaderOrFollowerException(partition + (state.hasLeader() ? " is led by node " + state.leader() : " has no leader")))
-                .orElseGet(() -> new UnknownTopicOrPartitionException("there is no partition " + partition));
+                .orElseGet(() -> new UnknownTopicOrPartitionException("partition " + partition + " does not exist"));
     }
 
     /** Whether nothing is known to be wrong with the disk of a partition that this node leads, or is about to. */

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The registered nodes by id, and the producer ids that they took. There are none as long as a node is alone. Immutable. */
+/** The registered nodes by id, and the next free producer id. Empty on a standalone node. Immutable. */
 public final class ClusterNodes {
 
-    /** A node that is alone counts from 0, and never comes so far. */
+    /** A standalone node counts from 0 and never gets this far. */
     private static final long FIRST_PRODUCER_ID = 1L << 40;
     static final ClusterNodes NONE = new ClusterNodes(new TreeMap<>(), 0, FIRST_PRODUCER_ID, MetadataVersion.INITIAL);
 
@@ -55,28 +55,28 @@ public final class ClusterNodes {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** Whether it is registered and not fenced: it may lead and be in sync. */
+    /** Returns whether the node is registered and unfenced, so that it may lead and be in an ISR. */
     public boolean isLive(int id) {
         NodeImage node = byId.get(id);
         return node != null && !node.fenced();
     }
 
-    /** As {@link #isLive}, and still the process that registered with that epoch. */
+    /** Like {@link #isLive(int)}, and also requires that broker epoch. */
     public boolean isLive(int id, long epoch) {
         return isLive(id) && byId.get(id).epoch() == epoch;
     }
 
-    /** Ids of those that are not fenced. */
+    /** Returns the ids of the unfenced nodes. */
     public List<Integer> live() {
         return byId.values().stream().filter(node -> !node.fenced()).map(NodeImage::id).toList();
     }
 
-    /** Whether the nodes are those of the other one, in the same state. */
+    /** Returns whether both have the same nodes in the same state. */
     boolean hasNodesOf(ClusterNodes other) {
         return byId == other.byId;
     }
 
-    /** Of the latest registration there ever was, of nodes that are gone, too. */
+    /** Returns the highest broker epoch ever assigned, including to nodes that were unregistered. */
     public long lastEpoch() {
         return lastEpoch;
     }
@@ -106,7 +106,7 @@ public final class ClusterNodes {
     }
 
     private NodeImage existing(int id) {
-        return node(id).orElseThrow(() -> new IllegalStateException("metadata journal: no node " + id + " is registered"));
+        return node(id).orElseThrow(() -> new IllegalStateException("metadata journal: node " + id + " is not registered"));
     }
 
     List<MetadataRecord> toRecords() {

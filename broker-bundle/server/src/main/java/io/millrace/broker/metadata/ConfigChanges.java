@@ -13,7 +13,10 @@ import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Changes what can be set while the cluster runs: configurations and clients' quotas. Thread-safe; blocks until a change is durable and this node follows it. */
+/**
+ * Alters dynamic configurations and client quotas. Thread-safe; blocks until a change is durable and applied on this
+ * node.
+ */
 public final class ConfigChanges {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigChanges.class);
@@ -22,7 +25,7 @@ public final class ConfigChanges {
     private final NodeFollower follower;
     private final String self;
 
-    /** @param self the node's number, by which its own configuration is named */
+    /** @param self this node's id, which names its own broker configuration */
     ConfigChanges(MetadataWriter writer, NodeFollower follower, String self) {
         this.writer = writer;
         this.follower = follower;
@@ -30,12 +33,12 @@ public final class ConfigChanges {
     }
 
     /**
-     * Changes the configuration of a topic, a node (all nodes by the empty name), a group or a subscription to clients' metrics, and makes what
-     * runs follow it.
+     * Alters and applies the configuration of a topic, a node (the empty name means all nodes), a group or a client
+     * metrics subscription.
      *
-     * @param change       from all that is set now to all that is to be
-     * @param validateOnly whether to stop before anything changes
-     * @throws org.apache.kafka.common.errors.ApiException naming what is refused; nothing has changed then
+     * @param change maps the current settings to the new ones
+     * @param validateOnly whether to validate without changing anything
+     * @throws org.apache.kafka.common.errors.ApiException naming the rejected setting; nothing has changed then
      */
     public void alter(ConfigResource resource, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
         writer.change(now -> {
@@ -53,13 +56,13 @@ public final class ConfigChanges {
             throw new InvalidRequestException("Default topic resources are not allowed: name the topic");
         }
         Topic.validate(name);
-        TopicImage topic = now.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("there is no topic " + name));
+        TopicImage topic = now.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
         Map<String, String> config = follower.defaults().check(change.apply(topic.config()));
         if (validateOnly || config.equals(topic.config())) {
             return;
         }
         writer.commit(now, List.of(new MetadataRecord.TopicConfigured(topic.id(), config)));
-        LOG.info("topic {} has the properties {} now", name, config);
+        LOG.info("topic {} configuration changed to {}", name, config);
     }
 
     private void alterResource(ClusterImage now, ConfigResource resource, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
@@ -81,20 +84,20 @@ public final class ConfigChanges {
             return;
         }
         writer.commit(now, List.of(new MetadataRecord.ResourceConfigured(resource, config)));
-        LOG.info("{} {} has the configuration {} now", resource.type(), resource.name().isEmpty() ? "default" : resource.name(), config.keySet());
+        LOG.info("{} {} configuration changed; it now sets {}", resource.type(), resource.name().isEmpty() ? "default" : resource.name(), config.keySet());
     }
 
     /**
      * Sets and removes quotas of one entity.
      *
-     * @throws InvalidRequestException saying what cannot be
+     * @throws InvalidRequestException if the alteration is invalid
      */
     public void alterQuotas(QuotaAlteration alteration, boolean validateOnly) {
         writer.change(now -> {
             Map<String, Double> values = alteration.applied(now.quotas());
             if (!validateOnly) {
                 writer.commit(now, List.of(new MetadataRecord.QuotasSet(alteration.entity().entries(), values)));
-                LOG.info("{} has the quotas {} now", alteration.entity(), values);
+                LOG.info("quotas of {} changed to {}", alteration.entity(), values);
             }
             return null;
         });

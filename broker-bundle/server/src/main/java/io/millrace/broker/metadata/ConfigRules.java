@@ -42,7 +42,7 @@ final class ConfigRules {
             default -> throw new InvalidRequestException("Unexpected resource type " + resource.type());
         }
         if (name.length() > LONGEST_NAME) {
-            throw new InvalidRequestException("a name of " + name.length() + " characters; at most " + LONGEST_NAME + " are allowed");
+            throw new InvalidRequestException("the resource name has " + name.length() + " characters; at most " + LONGEST_NAME + " are allowed");
         }
     }
 
@@ -75,7 +75,7 @@ final class ConfigRules {
         }
         if (nodes.isDefault()) {
             config.keySet().stream().filter(BrokerKeys::isOfOneNode).findFirst().ifPresent(name -> {
-                throw new InvalidConfigurationException(name + " cannot be set for all nodes, whose folders differ; set it for each");
+                throw new InvalidConfigurationException(name + " cannot be set for all nodes, because their directories differ; set it per node");
             });
         }
     }

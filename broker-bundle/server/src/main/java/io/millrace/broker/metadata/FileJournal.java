@@ -77,15 +77,15 @@ final class FileJournal implements MetadataJournal {
     private void cutOff(ByteBuffer content, int start) throws IOException {
         int next = JournalScan.nextRecord(content, start + 1);
         if (next >= 0) {
-            throw new IOException("record at byte " + start + " is damaged, and a whole record follows at byte " + next + "; restore it from a copy");
+            throw new IOException("record at byte " + start + " is damaged, and an intact record follows at byte " + next + "; restore it from a backup");
         }
         if (content.limit() - start >= HEADER && content.getInt(start) == content.limit() - start - HEADER) {
             Path copy = file.resolveSibling(file.getFileName() + ".damaged");
             Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-            LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; it is cut off. If power failed, it was not acknowledged; "
-                    + "if the disk is failing, the last change of the metadata is lost. The file as it was is {}", file, start, copy);
+            LOG.error("{}: the last record, at byte {}, is complete but has a wrong CRC; truncating it. After a power failure, the record was never acknowledged; "
+                    + "if the disk is failing, the last metadata change is lost. The original file is saved as {}", file, start, copy);
         } else {
-            LOG.warn("{}: torn record at byte {}, left by a crash before it was acknowledged; cut off", file, start);
+            LOG.warn("{}: torn record at byte {}, left by a crash before it was acknowledged; truncating it", file, start);
         }
         channel.truncate(start);
         channel.force(true);
@@ -110,12 +110,12 @@ final class FileJournal implements MetadataJournal {
     @Override
     public void append(List<MetadataRecord> records) {
         if (failed) {
-            throw new KafkaStorageException("the metadata journal " + file + " failed before; restart the node");
+            throw new KafkaStorageException("the metadata journal " + file + " is unusable after an earlier failure; restart the node");
         }
         ByteBuffer bytes = encoded(records);
         try {
             if (!write(bytes.duplicate())) {
-                LOG.warn("{}: the disk is full; the space that was reserved is used now", file);
+                LOG.warn("{}: the disk is full; using the reserved space", file);
                 if (!reserve.release() || !write(bytes.duplicate())) {
                     throw new JournalFullException("the metadata journal " + file + " cannot grow, the disk is full; free space and try again");
                 }
@@ -154,7 +154,7 @@ final class FileJournal implements MetadataJournal {
             old.close();
             compactedSize = written.size();
         } catch (IOException notNow) {
-            LOG.warn("{}: not compacted, it goes on growing: {}", file, notNow.toString());
+            LOG.warn("{}: compaction failed, so the journal keeps growing: {}", file, notNow.toString());
             return;
         }
         try {
@@ -162,7 +162,7 @@ final class FileJournal implements MetadataJournal {
         } catch (IOException broken) {
             // After a power loss the old file could be back, without what is appended from now on.
             failed = true;
-            LOG.error("{}: its folder cannot be synced, no metadata can change until the node restarts", file, broken);
+            LOG.error("{}: cannot sync its directory; the metadata cannot change until the node restarts", file, broken);
         }
     }
 
@@ -202,10 +202,10 @@ final class FileJournal implements MetadataJournal {
         try {
             return RecordCodec.encode(record);
         } catch (UTFDataFormatException tooLong) {
-            throw new InvalidRequestException("a name or value is longer than " + RecordCodec.LONGEST_STRING + " bytes, which is more than metadata may have",
+            throw new InvalidRequestException("a name or value is longer than " + RecordCodec.LONGEST_STRING + " bytes, the limit for metadata",
                     tooLong);
         } catch (IOException impossible) {
-            throw new UncheckedIOException("a record cannot be written to memory", impossible);
+            throw new UncheckedIOException("cannot write a record to an in-memory buffer", impossible);
         }
     }
 
@@ -233,7 +233,7 @@ final class FileJournal implements MetadataJournal {
         try {
             channel.close();
         } catch (IOException harmless) {
-            LOG.debug("closing {}: {}", file, harmless.toString());
+            LOG.debug("cannot close {}: {}", file, harmless.toString());
         }
     }
 }

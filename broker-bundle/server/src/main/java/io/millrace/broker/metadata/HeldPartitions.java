@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The partitions that this node has, each with its log in the store, and which of them it leads. Read by any thread; changed by one at a time, which
- * blocks for the files.
+ * The replicas hosted on this node, each with its log, and which of them this node leads. Any thread may read. Only one
+ * thread at a time may make changes, which block on file I/O.
  */
 final class HeldPartitions {
 
@@ -36,7 +36,7 @@ final class HeldPartitions {
         this.store = store;
     }
 
-    /** From now on the node has these roles; {@link #follow} is to be called for all topics. */
+    /** Replaces the roles. The caller must then call {@link #update} for all topics. */
     void take(ReplicaRoles next) {
         roles = next;
     }
@@ -45,7 +45,7 @@ final class HeldPartitions {
         return roles;
     }
 
-    /** The next listener, too, is told of all partitions that are led now, and of each change. */
+    /** Adds a listener, and notifies it of all partitions that this node currently leads. */
     void tell(LeadershipListener next) {
         listeners.add(next);
         led.values().forEach(next::began);
@@ -55,7 +55,7 @@ final class HeldPartitions {
         return Optional.ofNullable(led.get(partition));
     }
 
-    /** Whether this node leads it or follows. */
+    /** Returns the local log, whether this node is the leader or a follower. */
     Optional<PartitionLog> replica(TopicPartition partition) {
         return Optional.ofNullable(held.get(partition));
     }
@@ -64,21 +64,21 @@ final class HeldPartitions {
         return led.values().stream().map(LedPartition::log).toList();
     }
 
-    /** Partitions whose disk failed. */
+    /** Returns the number of led partitions whose disk has failed. */
     long offline() {
         return led.values().stream().filter(partition -> !partition.log().isOnline()).count();
     }
 
-    /** Opens the logs that the store should have, and takes the roles that the image gives. */
+    /** Opens the logs that the store should have, and takes the roles that the image assigns. */
     void reopen(TopicImage topic, ClusterImage image, LogConfig config) {
         hold(store.reopen(heldHere(topic, image), topic.id(), config));
         follow(topic, image, config);
     }
 
     /**
-     * Has logs and roles follow the image: some may be new, some not this node's any more.
+     * Brings logs and roles in line with the image: creates new replicas and deletes those no longer assigned here.
      *
-     * @throws KafkaStorageException if the disk refuses a new log, after the others have followed
+     * @throws KafkaStorageException if a new log cannot be created; the other partitions are updated first
      */
     void follow(TopicImage topic, ClusterImage image, LogConfig config) {
         List<TopicPartition> here = heldHere(topic, image);
@@ -117,7 +117,7 @@ final class HeldPartitions {
         int epoch = image.partition(topic, log.topicPartition().partition()).leaderEpoch();
         LedPartition before = led.get(log.topicPartition());
         if (image.nodes().isEmpty()) {
-            // A log that came from elsewhere may have seen more leaders than a lone node's topic, and now sees another.
+            // A log copied from elsewhere may have a higher leader epoch than the standalone node's topic.
             epoch = before != null ? before.leaderEpoch() : Math.max(epoch, log.leaderEpoch() + 1);
         }
         boolean isNew = before == null || before.leaderEpoch() != epoch;
@@ -148,7 +148,7 @@ final class HeldPartitions {
         if (held.remove(partition) != null) {
             roles.leave(partition);
         }
-        // Also one that a former start left here.
+        // This also deletes a log that an earlier run left behind.
         store.delete(partition);
     }
 
@@ -165,11 +165,14 @@ final class HeldPartitions {
     }
 
     /**
-     * A crash between a deletion's record and the files leaves logs that no topic has; a topic of that name may even exist anew. What was not
-     * deleted for sure is only set aside: a damaged journal must not cost the data. One of several nodes may also have missed that a topic came and went.
+     * Removes stray logs, which belong to no topic. A crash between a deletion record and the file deletion leaves them
+     * behind, and a new topic with the same name may exist. A cluster member may also have missed both the creation and
+     * the deletion of a topic. A log whose deletion is not certain is only set aside: a damaged journal must not cause
+     * data loss.
      *
-     * @param deleted ids of topics that were deleted
-     * @throws IllegalStateException if a topic's log says that it is another topic's, which no crash of a lone node leaves behind
+     * @param deleted the ids of deleted topics
+     * @throws IllegalStateException if a topic's log has a different topic id, which no crash of a standalone node can
+     *     cause
      */
     void removeStrays(ClusterImage image, Set<Uuid> deleted) {
         for (PartitionLog log : List.copyOf(store.logs())) {
@@ -181,15 +184,15 @@ final class HeldPartitions {
             }
             Optional<TopicImage> namesake = image.topic(partition.topic()).filter(topic -> partition.partition() < topic.partitions());
             if (deleted.contains(log.topicId())) {
-                LOG.warn("{}: its topic was deleted; its log goes, too", partition);
+                LOG.warn("{}: deleting the log, because its topic was deleted", partition);
                 store.delete(partition);
             } else if (namesake.isPresent() && image.nodes().isEmpty()) {
-                throw new IllegalStateException("the log " + partition + " is of topic id " + log.topicId() + ", but the topic has the id "
-                        + namesake.get().id() + "; correct its partition.metadata if that is damaged, or move the log's folder away");
+                throw new IllegalStateException("the log " + partition + " has topic id " + log.topicId() + ", but the topic has the id "
+                        + namesake.get().id() + "; correct its partition.metadata if that is damaged, or move the log's directory away");
             } else {
-                LOG.error("{}: no topic has the id {} of its log, which is set aside as {}; {}", partition, log.topicId(), store.setAside(partition),
+                LOG.error("{}: the log's topic id {} is unknown, so the log was moved to {}; {}", partition, log.topicId(), store.setAside(partition),
                         image.nodes().isEmpty() ? "move it back once metadata.journal is restored, or remove it"
-                                : "remove it, unless the cluster's metadata was put back to an earlier state");
+                                : "remove it, unless the cluster's metadata was restored to an earlier state");
             }
         }
     }

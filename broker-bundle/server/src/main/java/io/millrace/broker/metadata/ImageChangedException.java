@@ -1,11 +1,11 @@
 package io.millrace.broker.metadata;
 
-/** Another node changed the metadata meanwhile: what was decided has to be decided again. */
+/** Thrown when another node changed the metadata first. The caller must recompute its change from the new image. */
 public final class ImageChangedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     public ImageChangedException() {
-        super("the metadata changed while a change of it was decided", null, false, false);
+        super("the metadata was changed concurrently", null, false, false);
     }
 }

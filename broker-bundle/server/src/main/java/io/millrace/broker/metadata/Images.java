@@ -2,29 +2,29 @@ package io.millrace.broker.metadata;
 
 import java.util.List;
 
-/** The image that is in force, and the way to another one. Any thread reads it; changes come one at a time. */
+/** Holds the current metadata image and commits changes to it. Any thread may read; changes come one at a time. */
 public interface Images extends AutoCloseable {
 
     ClusterImage image();
 
     /**
-     * Puts the records in force as one change: there is no image with some of them only. Blocks until they are durable and this node follows them.
+     * Commits the records atomically. Blocks until they are durable and applied on this node.
      *
-     * @param decidedBy the image by which the records were decided
-     * @throws ImageChangedException if another one is in force by now; nothing has changed then
-     * @throws JournalFullException  if there is no space; nothing has changed then
-     * @throws org.apache.kafka.common.errors.ApiException if it is unknown whether they are in force, or will be
+     * @param base the image on which the records are based
+     * @throws ImageChangedException if that image is no longer current; nothing has changed then
+     * @throws JournalFullException if the disk is full; nothing has changed then
+     * @throws org.apache.kafka.common.errors.ApiException if the outcome is unknown
      */
     void commit(ClusterImage decidedBy, List<MetadataRecord> records);
 
     @Override
     void close();
 
-    /** Has what runs on this node follow the image. Called by one thread at a time, in the order of the changes. */
+    /** Applies image changes to this node. Called by one thread at a time, in commit order. */
     @FunctionalInterface
     interface Follower {
 
-        /** @param records that made the one of the other; null if it is not known how that came */
+        /** @param records the records that turned {@code before} into {@code after}; null if unknown */
         void changed(ClusterImage before, ClusterImage after, List<MetadataRecord> records);
     }
 }

@@ -1,11 +1,13 @@
 package io.millrace.broker.metadata;
 
-/** Hears which partitions this node leads. Called by one thread at a time, which is not to be kept. */
+/**
+ * Notified when this node gains or loses the leadership of a partition. Called by one thread at a time; must not block.
+ */
 public interface LeadershipListener {
 
-    /** Clients may be served already. */
+    /** This node has become the leader. Clients may already be served. */
     void began(LedPartition led);
 
-    /** Clients are not served any more. */
+    /** This node is no longer the leader, and no longer serves clients. */
     void ended(LedPartition led);
 }

@@ -23,7 +23,7 @@ public record LedPartition(PartitionLog log, int leaderEpoch) {
     /** Records that took the place of this leadership's may be of an earlier epoch, too: the next leader had more of that one than this node. */
     private void checkKept(long offset) {
         if (log.leaderEpoch() > leaderEpoch && log.epochAt(offset - 1) != leaderEpoch) {
-            throw new NotLeaderOrFollowerException(log.topicPartition() + ": what was before offset " + offset + " may be gone, another node may have led meanwhile");
+            throw new NotLeaderOrFollowerException(log.topicPartition() + ": records before offset " + offset + " may have been truncated, because another node may have been the leader in the meantime");
         }
     }
 
@@ -36,7 +36,7 @@ public record LedPartition(PartitionLog log, int leaderEpoch) {
         if (known < 0 || known == leaderEpoch) {
             return;
         }
-        String what = log.topicPartition() + ": the client knows leader epoch " + known + ", it is " + leaderEpoch;
+        String what = log.topicPartition() + ": the request has leader epoch " + known + ", but the current leader epoch is " + leaderEpoch;
         throw known < leaderEpoch ? new FencedLeaderEpochException(what) : new UnknownLeaderEpochException(what);
     }
 }

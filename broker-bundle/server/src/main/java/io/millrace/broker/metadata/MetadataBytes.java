@@ -12,15 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
-/** Metadata as nodes send it to each other and keep it together: changes, and whole images. */
+/** Encodes metadata changes and whole images for the metadata log and for peer requests. */
 public final class MetadataBytes {
 
     private MetadataBytes() {
     }
 
     /**
-     * @param version of the image that the records are for or make
-     * @throws InvalidRequestException for a name or value that is too long for a record: they come from clients
+     * @param version the version of the image that the records apply to or produce
+     * @throws InvalidRequestException if a name or value, which comes from a client, is too long for a record
      */
     public static byte[] of(long version, List<MetadataRecord> records) {
         try {
@@ -33,9 +33,9 @@ public final class MetadataBytes {
             }
             return bytes.toByteArray();
         } catch (UTFDataFormatException tooLong) {
-            throw new InvalidRequestException("a name or value is longer than " + RecordCodec.LONGEST_STRING + " bytes, which is more than metadata may have", tooLong);
+            throw new InvalidRequestException("a name or value is longer than " + RecordCodec.LONGEST_STRING + " bytes, the limit for metadata", tooLong);
         } catch (IOException impossible) {
-            throw new UncheckedIOException("records cannot be written to memory", impossible);
+            throw new UncheckedIOException("cannot write records to an in-memory buffer", impossible);
         }
     }
 
@@ -47,7 +47,7 @@ public final class MetadataBytes {
         return ByteBuffer.wrap(bytes).getLong();
     }
 
-    /** @throws IllegalStateException for records of a later release, or what is none */
+    /** @throws IllegalStateException if the bytes are malformed, or contain records of a later release */
     public static List<MetadataRecord> records(byte[] bytes) {
         try {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, Long.BYTES, bytes.length - Long.BYTES));
@@ -58,7 +58,7 @@ public final class MetadataBytes {
             }
             return records;
         } catch (IOException unreadable) {
-            throw new IllegalStateException("the cluster's metadata cannot be read: " + unreadable.getMessage() + "; run the same release on all nodes", unreadable);
+            throw new IllegalStateException("cannot read the cluster's metadata: " + unreadable.getMessage() + "; run the same release on all nodes", unreadable);
         }
     }
 }

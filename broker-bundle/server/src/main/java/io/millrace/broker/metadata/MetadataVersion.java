@@ -13,7 +13,7 @@ public final class MetadataVersion {
     /** Not Kafka's {@code metadata.version}, whose levels Kafka's tools translate into Kafka releases. */
     public static final String FEATURE = "millrace.metadata.version";
 
-    /** Of releases that do not register a version. */
+    /** The version of releases that do not register one. */
     public static final short INITIAL = 0;
 
     /** Partitions have a last known ELR, and nodes describe their logs to the controller. */
@@ -23,12 +23,15 @@ public final class MetadataVersion {
 
     private MetadataVersion() {}
 
-    /** The highest version that a node with these registered features can read. */
+    /** Returns the highest version that a node with these registered features can read. */
     public static short supportedBy(Map<String, Short> features) {
         return features.getOrDefault(FEATURE, INITIAL);
     }
 
-    /** The record that raises the version to what all nodes support, stopped ones included; none if it is there. */
+    /**
+     * Returns the record that raises the version to what all nodes support, including stopped ones; none if the version
+     * is already that high.
+     */
     public static List<MetadataRecord> upgrade(ClusterImage image) {
         int common = image.nodes().all().stream()
                 .mapToInt(node -> supportedBy(node.features()))

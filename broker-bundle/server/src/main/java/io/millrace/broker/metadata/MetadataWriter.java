@@ -8,7 +8,9 @@ import org.apache.kafka.common.errors.NotControllerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts this node's changes of the metadata in force: one at a time, each decided on by the newest image. Thread-safe; reads take no lock. */
+/**
+ * Commits this node's metadata changes one at a time, each based on the latest image. Thread-safe; reads take no lock.
+ */
 final class MetadataWriter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataWriter.class);
@@ -16,10 +18,10 @@ final class MetadataWriter implements AutoCloseable {
     private final int node;
     private final BooleanSupplier mayDecide;
     private final ReentrantLock changing = new ReentrantLock();
-    /** Replaced when the node is not alone any more. Null until the node is in its cluster. */
+    /** Replaced when a standalone node bootstraps a cluster. On a cluster member, null until it has registered. */
     private volatile Images images;
 
-    /** @param mayDecide whether the node agrees with the others at the moment */
+    /** @param mayWrite whether the node is currently in contact with the quorum */
     MetadataWriter(int node, BooleanSupplier mayDecide) {
         this.node = node;
         this.mayDecide = mayDecide;
@@ -29,14 +31,14 @@ final class MetadataWriter implements AutoCloseable {
         return images.image();
     }
 
-    /** Changes go there from now on. @return where they went before, or null */
+    /** Sends future changes to {@code next}, and returns the previous target or null. */
     Images moveTo(Images next) {
         Images before = images;
         images = next;
         return before;
     }
 
-    /** Keeps changes out meanwhile. */
+    /** Runs the step while no change can be made. */
     void exclusively(Runnable step) {
         changing.lock();
         try {
@@ -47,10 +49,10 @@ final class MetadataWriter implements AutoCloseable {
     }
 
     /**
-     * Decides on records by the newest image, again if it changes meanwhile, until they are in force.
+     * Runs a change against the latest image, and retries it if the image changes concurrently.
      *
-     * @param change is to {@link #commit} what it decides on
-     * @throws NotControllerException if another node has to be asked
+     * @param change computes the records and must {@link #commit} them
+     * @throws NotControllerException if the client must use another node
      */
     <R> R change(Function<ClusterImage, R> change) {
         requireQuorum();
@@ -68,11 +70,11 @@ final class MetadataWriter implements AutoCloseable {
         }
     }
 
-    /** @throws NotControllerException if another node has to be asked */
+    /** @throws NotControllerException if the client must use another node */
     void requireQuorum() {
         if (!mayDecide.getAsBoolean()) {
-            throw new NotControllerException("node " + node + " cannot change the metadata now: it does not reach a majority of the voters, or its disk is full."
-                    + " Ask another node, or start the stopped ones; if a majority is lost for good, see 'millrace cluster recover'");
+            throw new NotControllerException("node " + node + " cannot change the metadata now: it cannot reach a majority of the voters, or its disk is full."
+                    + " Use another node, or start the stopped ones; if a majority is permanently lost, see 'millrace cluster recover'");
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
-/** A node's registration as bytes. */
+/** Encodes and decodes a node's registration record. */
 final class NodeFields {
 
     private NodeFields() {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has this node follow the metadata: its settings, its logs and what it does with them, and the parts that want to know. Thread-safe. */
+/** Applies metadata changes to this node: to its settings, logs and replica roles, and to listeners. Thread-safe. */
 final class NodeFollower implements Images.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeFollower.class);
@@ -27,7 +27,7 @@ final class NodeFollower implements Images.Follower {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<SettingsFollower> followers = new CopyOnWriteArrayList<>();
     private final ReentrantLock following = new ReentrantLock();
-    /** What is in force by the image that is followed; replaced under {@link #following}. */
+    /** The values from the last applied image; replaced under {@link #lock}. */
     private volatile NodeSettings settings;
     private volatile TopicDefaults defaults;
 
@@ -63,7 +63,9 @@ final class NodeFollower implements Images.Follower {
         });
     }
 
-    /** @throws org.apache.kafka.common.errors.InvalidConfigurationException naming what cannot be applied here */
+    /**
+     * @throws org.apache.kafka.common.errors.InvalidConfigurationException naming a setting that this node cannot apply
+     */
     void check(NodeSettings next) {
         followers.forEach(follower -> follower.check(next));
     }
@@ -77,15 +79,15 @@ final class NodeFollower implements Images.Follower {
         deletionListeners.add(listener);
     }
 
-    /** @see HeldPartitions#tell */
+    /** @see LocalReplicas#addListener */
     void tell(LeadershipListener listener) {
         locked(() -> held.tell(listener));
     }
 
     /**
-     * The first image after a start: makes the store hold exactly the partitions there are.
+     * Applies the first image after startup, so that the store holds exactly the partitions that exist.
      *
-     * @param deleted ids of topics that were deleted
+     * @param deleted the ids of deleted topics
      */
     void begin(ClusterImage image, Set<Uuid> deleted, ReplicaRoles roles) {
         locked(() -> {
@@ -98,7 +100,7 @@ final class NodeFollower implements Images.Follower {
         });
     }
 
-    /** The node is not alone any more. */
+    /** Switches the replica roles when a standalone node bootstraps a cluster. */
     void take(ReplicaRoles roles, ClusterImage image) {
         locked(() -> {
             held.take(roles);
@@ -107,7 +109,11 @@ final class NodeFollower implements Images.Follower {
         listeners.forEach(Runnable::run);
     }
 
-    /** What cannot be followed, as a topic for whose logs there is no space, keeps nothing else from it. @throws RuntimeException then, in the end */
+    /**
+     * Applies a change. A part that fails, such as a topic whose logs do not fit on the disk, does not block the rest.
+     *
+     * @throws RuntimeException the first failure, after all other parts are applied
+     */
     @Override
     public void changed(ClusterImage before, ClusterImage after, List<MetadataRecord> records) {
         Failures failures = new Failures();
@@ -158,8 +164,8 @@ final class NodeFollower implements Images.Follower {
             try {
                 follower.apply(next);
             } catch (RuntimeException refused) {
-                // Another node decided on it, which could not ask here.
-                LOG.error("the configuration that was changed cannot be applied on this node: {}", refused.getMessage(), refused);
+                // Another node validated the change, and could not check it against this one.
+                LOG.error("cannot apply the changed configuration on this node: {}", refused.getMessage(), refused);
             }
         }
         failures.end();
@@ -171,14 +177,14 @@ final class NodeFollower implements Images.Follower {
 
     private void delete(TopicImage topic) {
         held.delete(topic);
-        Thread.ofVirtual().name("deletion of " + topic.name()).start(() -> deletionListeners.forEach(listener -> tell(listener, topic.name())));
+        Thread.ofVirtual().name("deletion of " + topic.name()).start(() -> deletionListeners.forEach(listener -> notifyDeletion(listener, topic.name())));
     }
 
-    private static void tell(Consumer<String> listener, String topic) {
+    private static void notifyDeletion(Consumer<String> listener, String topic) {
         try {
             listener.accept(topic);
         } catch (RuntimeException failed) {
-            LOG.error("{} failed on the deletion of topic {}", listener, topic, failed);
+            LOG.error("listener {} failed to handle the deletion of topic {}", listener, topic, failed);
         }
     }
 

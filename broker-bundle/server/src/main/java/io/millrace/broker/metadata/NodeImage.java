@@ -6,19 +6,19 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A node of the cluster as it registered. Immutable.
+ * A registered node. Immutable.
  *
- * @param epoch       of the registration, higher than that of any before it, of any node
- * @param incarnation which process it is: another one with every start
- * @param rack        where it stands, null if nobody said
- * @param logDirs     ids of its log folders
- * @param features    highest level it knows, by the feature's name
- * @param fenced      whether it has no lease, so that it leads nothing and is in no ISR
+ * @param epoch the broker epoch, higher than that of any earlier registration of any node
+ * @param incarnation the id of the process, new with every start
+ * @param rack its rack; null if not configured
+ * @param logDirs the ids of its log directories
+ * @param features the highest level that it supports, by feature name
+ * @param fenced whether it has no lease, so that it leads no partition and is in no ISR
  */
 public record NodeImage(int id, long epoch, Uuid incarnation, List<Address> addresses, String rack, List<Uuid> logDirs, Map<String, Short> features,
         boolean fenced) {
 
-    /** Where it can be reached, by the listener's name. */
+    /** The advertised address of one listener. */
     public record Address(String listener, String host, int port) {
     }
 

@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
-/** The partitions whose state the controller set, by topic, and which topics keep their number of replicas. There are none as long as a node is alone. Immutable. */
+/**
+ * The partition states that the controller has set, by topic, and the topics with a fixed replication factor. Empty on
+ * a standalone node. Immutable.
+ */
 final class PartitionStates {
 
     static final PartitionStates NONE = new PartitionStates(Map.of(), Set.of());
 
-    /** By the partition's number; an array that is in here is never changed. */
+    /** Indexed by partition. The arrays are never modified. */
     private final Map<Uuid, PartitionState[]> byTopic;
     private final Set<Uuid> fixed;
 
@@ -39,7 +42,7 @@ final class PartitionStates {
         return states == null || index >= states.length ? null : states[index];
     }
 
-    /** Takes many at once: a node that goes changes all its partitions. */
+    /** Applies many changes at once, because fencing a node changes all its partitions. */
     PartitionStates with(List<MetadataRecord.PartitionSet> changes) {
         if (changes.isEmpty()) {
             return this;

@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 
-/** Where the replicas of new partitions go: each to the node that has the fewest of the topic, and of all. The same holds for preferred leaders. */
+/**
+ * Replica placement. Each new replica goes to the node with the fewest replicas. Each preferred leader goes to the node
+ * that leads the fewest of the new partitions, then the fewest overall.
+ */
 public final class Placement {
 
     private final Map<Integer, Integer> replicas = new HashMap<>();
     private final Map<Integer, Integer> preferred = new HashMap<>();
-    /** Likewise, of the partitions that were placed. */
+    /** The number of preferred leaders per node among the newly placed partitions. */
     private final Map<Integer, Integer> placed = new HashMap<>();
 
     private Placement(ClusterImage image) {
@@ -30,18 +33,19 @@ public final class Placement {
     }
 
     /**
-     * Nodes that are away get replicas where the others are too few, as with Kafka: a topic that is made during a restart is as safe as any other.
+     * Places new partitions. As in Kafka, fenced nodes get replicas if there are too few live ones, so a topic created
+     * during a restart is as durable as any other.
      *
-     * @param wanted replicas of each partition, or {@link Replication#BY_NODES}
-     * @return the new partitions in their order, which the image does not have yet
-     * @throws InvalidReplicationFactorException if there are not so many nodes, or none is live
+     * @param requestedFactor the replication factor, or {@link Replication#BY_CLUSTER_SIZE}
+     * @return the states of the new partitions, in partition order
+     * @throws InvalidReplicationFactorException if there are too few nodes, or none is live
      */
     public static List<PartitionState> place(ClusterImage image, int partitions, int wanted) {
         int all = image.nodes().all().size();
         int live = image.nodes().live().size();
         int factor = wanted == Replication.BY_NODES ? Replication.factor(all) : wanted;
         if (factor < 1 || factor > all || live == 0) {
-            throw new InvalidReplicationFactorException("a replication factor of " + factor + " needs as many nodes; the cluster has " + all + ", of which " + live + " are there");
+            throw new InvalidReplicationFactorException("a replication factor of " + factor + " needs as many nodes; the cluster has " + all + ", of which " + live + " are running");
         }
         List<Integer> away = new ArrayList<>(image.nodes().all().stream().filter(NodeImage::fenced).map(NodeImage::id).toList());
         Placement placement = new Placement(image);
@@ -58,7 +62,7 @@ public final class Placement {
         return new Placement(image);
     }
 
-    /** @return the nodes that are to have a partition which so many have, so that there are more; the one that is to lead it comes first */
+    /** Returns the existing replicas plus new ones up to that replication factor, preferred leader first. */
     public List<Integer> grown(List<Integer> existing, int wanted) {
         List<Integer> all = new ArrayList<>(existing);
         while (all.size() < wanted && replicas.keySet().stream().anyMatch(node -> !all.contains(node))) {
@@ -77,7 +81,7 @@ public final class Placement {
 
     private List<Integer> next(int factor) {
         List<Integer> chosen = new ArrayList<>();
-        // By number at last, so that every node that computes this gets the same.
+        // The node id breaks ties, so that every node computes the same placement.
         chosen.add(least(chosen, Comparator.<Integer>comparingInt(node -> placed.getOrDefault(node, 0)).thenComparing(preferred::get)
                 .thenComparing(replicas::get)));
         placed.merge(chosen.getFirst(), 1, Integer::sum);

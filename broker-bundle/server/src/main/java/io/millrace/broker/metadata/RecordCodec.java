@@ -141,7 +141,7 @@ final class RecordCodec {
         byte type = in.readByte();
         byte version = in.readByte();
         if (version != VERSION) {
-            throw new IOException("record type " + type + " has layout version " + version + ", known is " + VERSION + "; it was written by a later release");
+            throw new IOException("record type " + type + " has layout version " + version + ", but this release supports " + VERSION + "; it was written by a later release");
         }
         return switch (type) {
             case LEADER_STARTED -> new MetadataRecord.LeaderStarted(in.readInt());

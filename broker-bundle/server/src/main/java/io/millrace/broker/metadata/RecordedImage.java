@@ -73,7 +73,7 @@ final class RecordedImage implements Images {
             record(List.of(record));
             return true;
         } catch (JournalFullException full) {
-            LOG.error("{}; this start is recorded as soon as there is", full.getMessage());
+            LOG.error("{}; this start will be recorded once there is free space", full.getMessage());
             image = image.with(record);
             owed = record;
             return false;

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Port: what a node of a cluster does with the partitions that it has, beside keeping their logs. Called by one thread at a time. */
+/** Starts and stops replication for the local replicas as their roles change. Called by one thread at a time. */
 public interface ReplicaRoles {
 
-    /** Of a node that is alone: each log is the only copy. */
+    /** The roles on a standalone node, where each log is the only replica. */
     ReplicaRoles ALONE = new ReplicaRoles() {
 
         @Override
@@ -29,19 +29,25 @@ public interface ReplicaRoles {
         }
     };
 
-    /** This node leads the partition, in the epoch of the image. Called before anybody may write, and again with each change of the partition's state. */
+    /**
+     * Makes this node the leader in the image's leader epoch. Called before any write is accepted, and again on each
+     * change of the partition state.
+     */
     void lead(PartitionLog log, ClusterImage image, TopicImage topic);
 
-    /** Another node leads it, or nobody. Called when no client is served any more, and again with each change. */
+    /**
+     * Makes this node a follower; the partition may have no leader. Called once clients are no longer served, and again
+     * on each change.
+     */
     void follow(PartitionLog log, ClusterImage image, TopicImage topic);
 
-    /** This node does not have the partition any more. Its log goes after this. */
+    /** Stops the replica, because this node no longer hosts it. Its log is deleted afterwards. */
     void leave(TopicPartition partition);
 
     /**
-     * As the leader this node has deleted the records before the offset. Called by any thread.
+     * Reports that this node, as leader, has deleted the records before the offset. May be called by any thread.
      *
-     * @return complete when all replicas in sync have done so; with an error if the leadership ends before
+     * @return a future that completes when the whole ISR has deleted them, or with an error if leadership ends first
      */
     CompletableFuture<Errors> deleted(PartitionLog log, long offset);
 }

@@ -2,27 +2,31 @@ package io.millrace.broker.metadata;
 
 import org.apache.kafka.common.config.ConfigResource;
 
-/** How often records are kept where nobody said it: that follows the number of nodes. */
+/** The default replication factor and {@code min.insync.replicas}, which depend on the cluster's size. */
 public final class Replication {
 
-    /** As a replication factor: so many as is usual with so many nodes. */
+    /** The replication factor that stands for the default for the cluster's size. */
     public static final int BY_NODES = -1;
 
     public static final String MIN_ISR = "min.insync.replicas";
-    /** With two nodes, a second replica that must always be there makes a partition less available, and one that need not loses records. */
+    /**
+     * The smallest cluster that replicates by default. With two nodes, a second replica either is required, which
+     * lowers availability, or is optional, which can lose records.
+     */
     private static final int ENOUGH = 3;
 
     private Replication() {
     }
 
-    /** Replicas of a topic whose creator gave no number. */
+    /** Returns the replication factor of a topic that was created without one. */
     public static int factor(int nodes) {
         return nodes < ENOUGH ? 1 : ENOUGH;
     }
 
     /**
-     * How many replicas must be in sync for a record to be acknowledged: by the topic, else by the cluster, else by the number of replicas. What a
-     * single node's file says does not count, since all must agree on it (KIP-966).
+     * Returns how many replicas must be in sync to acknowledge a record: the topic's setting, else the cluster's, else
+     * the default for the replica count. A node's own configuration file does not count, because all nodes must agree
+     * on the value (KIP-966).
      */
     public static int minIsr(ClusterImage image, TopicImage topic, int replicas) {
         String set = topic.config().get(MIN_ISR);
@@ -33,7 +37,7 @@ public final class Replication {
         return Math.min(wanted, replicas);
     }
 
-    /** Where neither the topic nor the cluster says it. */
+    /** Returns the minimum ISR if neither the topic nor the cluster sets it. */
     public static int usualMinIsr(int replicas) {
         return replicas < ENOUGH ? 1 : 2;
     }

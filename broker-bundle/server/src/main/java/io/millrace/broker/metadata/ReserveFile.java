@@ -39,7 +39,7 @@ final class ReserveFile {
             channel.force(true);
             taken = true;
         } catch (IOException notNow) {
-            LOG.debug("no space is reserved in {}: {}", file, notNow.toString());
+            LOG.debug("cannot reserve space in {}: {}", file, notNow.toString());
             release();
         }
     }
@@ -50,7 +50,7 @@ final class ReserveFile {
         try {
             return Files.deleteIfExists(file);
         } catch (IOException kept) {
-            LOG.warn("{} cannot be removed: {}", file, kept.toString());
+            LOG.warn("cannot delete {}: {}", file, kept.toString());
             return false;
         }
     }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Values that all nodes have and the broker does not understand, by kind and name. There are none as long as a node is alone. Immutable. */
+/** Opaque values that are replicated to all nodes, by kind and name. Empty on a standalone node. Immutable. */
 public final class SharedValues {
 
     static final SharedValues NONE = new SharedValues(new TreeMap<>());
 
-    /** A map that is in here is never changed. */
+    /** The inner maps are never modified. */
     private final Map<String, TreeMap<String, byte[]>> byKind;
 
     private SharedValues(Map<String, TreeMap<String, byte[]>> byKind) {

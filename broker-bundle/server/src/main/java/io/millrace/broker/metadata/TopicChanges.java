@@ -14,7 +14,10 @@ import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates and deletes topics and adds partitions to them. Thread-safe; blocks until a change is durable and this node's logs follow. */
+/**
+ * Creates and deletes topics, and adds partitions. Thread-safe; blocks until a change is durable and applied to this
+ * node's logs.
+ */
 public final class TopicChanges {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicChanges.class);
@@ -30,26 +33,26 @@ public final class TopicChanges {
     }
 
     /**
-     * @return the properties as they are to be stored
-     * @throws InvalidConfigurationException naming the first property that is unknown or has a wrong value
+     * @return the settings in the form in which they are stored
+     * @throws InvalidConfigurationException naming the first setting that is unknown or has an invalid value
      */
     public Map<String, String> checkConfig(Map<String, String> config) {
         return follower.defaults().check(config);
     }
 
     /**
-     * Where new partitions go.
+     * Chooses the replicas of new partitions.
      *
-     * @param factor replicas of each; {@link Replication#BY_NODES} if nobody said
-     * @return empty if this node is alone, and has them all
-     * @throws InvalidReplicationFactorException if there are not so many nodes
+     * @param factor the replication factor; {@link Replication#BY_CLUSTER_SIZE} if none was requested
+     * @return empty on a standalone node, which hosts all partitions
+     * @throws InvalidReplicationFactorException if there are too few nodes
      */
     public List<PartitionState> place(int partitions, int factor) {
         ClusterImage now = writer.image();
         return now.nodes().isEmpty() ? List.of() : Placement.place(now, partitions, factor);
     }
 
-    /** The topic of that name, which is created if there is none. */
+    /** Returns the topic with that name, creating it if it does not exist. */
     public TopicImage ensure(String name, int partitions, Map<String, String> config) {
         Optional<TopicImage> known = writer.image().topic(name);
         if (known.isPresent()) {
@@ -62,16 +65,16 @@ public final class TopicChanges {
         }
     }
 
-    /** As {@link #create(String, int, List, boolean, Map)}, with as many replicas as is usual with so many nodes. */
+    /** Like {@link #create(String, int, List, boolean, Map)}, with the default replication factor. */
     public TopicImage create(String name, int partitions, Map<String, String> config) {
         return create(name, partitions, place(partitions, Replication.BY_NODES), false, config);
     }
 
     /**
-     * Fails as {@link TopicRules#checkNew} and {@link #checkConfig} do.
+     * Creates a topic. Fails as {@link TopicRules#checkNew} and {@link #checkConfig} do.
      *
-     * @param placed as {@link #place} has it
-     * @param fixed  whether the number of replicas stays as it is when nodes come
+     * @param placed the result of {@link #place}
+     * @param fixed whether the replication factor stays the same when nodes join
      */
     public TopicImage create(String name, int partitions, List<PartitionState> placed, boolean fixed, Map<String, String> config) {
         return writer.change(now -> {
@@ -93,10 +96,10 @@ public final class TopicChanges {
     }
 
     /**
-     * Fails as {@link TopicRules#checkPartitions} does.
+     * Adds partitions. Fails as {@link TopicRules#checkPartitions} does.
      *
-     * @param count  of all that the topic is to have
-     * @param placed the new ones, as {@link #place} has it
+     * @param count the new total number of partitions
+     * @param placed the result of {@link #place} for the new partitions
      */
     public void addPartitions(Uuid id, int count, List<PartitionState> placed) {
         writer.change(now -> {
@@ -120,10 +123,10 @@ public final class TopicChanges {
     }
 
     /**
-     * A node may have gone since the partitions were placed: nobody would elect another leader for those that it was to lead. Or this node was alone then, and
-     * is not any more.
+     * Adjusts a placement to the current image. A node may have been fenced since, and no election would replace it as
+     * the leader of the new partitions. Or this node was standalone then, and has since bootstrapped a cluster.
      *
-     * @param factor replicas of each partition in that case
+     * @param factor the replication factor for the second case
      */
     private static List<PartitionState> live(ClusterImage now, List<PartitionState> placed, int partitions, int factor) {
         if (placed.isEmpty() && !now.nodes().isEmpty()) {
@@ -144,6 +147,6 @@ public final class TopicChanges {
     }
 
     private static TopicImage existing(ClusterImage image, Uuid id) {
-        return image.topic(id).orElseThrow(() -> new UnknownTopicIdException("there is no topic of id " + id));
+        return image.topic(id).orElseThrow(() -> new UnknownTopicIdException("topic id " + id + " does not exist"));
     }
 }

@@ -34,11 +34,11 @@ final class TopicImages {
         return Collections.unmodifiableCollection(byName.values());
     }
 
-    /** @throws IllegalStateException if there is none, which a journal that is whole does not ask for */
+    /** @throws IllegalStateException if the topic does not exist, which an intact journal never causes */
     TopicImage existing(Uuid id) {
         TopicImage topic = byId.get(id);
         if (topic == null) {
-            throw new IllegalStateException("metadata journal: there is no topic of id " + id);
+            throw new IllegalStateException("metadata journal: topic id " + id + " does not exist");
         }
         return topic;
     }

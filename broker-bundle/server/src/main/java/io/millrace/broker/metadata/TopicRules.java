@@ -22,12 +22,12 @@ public final class TopicRules {
     public static void checkNew(ClusterImage image, String name, int partitions) {
         Topic.validate(name);
         if (image.topic(name).isPresent()) {
-            throw new TopicExistsException("topic " + name + " exists already");
+            throw new TopicExistsException("topic " + name + " already exists");
         }
         if (Topic.hasCollisionChars(name)) {
             for (TopicImage other : image.topics()) {
                 if (Topic.hasCollision(name, other.name())) {
-                    throw new InvalidTopicException("topic " + name + " would be mistaken for " + other.name() + " in metrics, where '.' and '_' are the same");
+                    throw new InvalidTopicException("topic " + name + " collides with " + other.name() + " in metrics, where '.' and '_' are the same");
                 }
             }
         }
@@ -39,7 +39,7 @@ public final class TopicRules {
     /** @throws InvalidPartitionsException unless the count is greater than now and in range */
     public static void checkPartitions(TopicImage topic, int count) {
         if (count <= topic.partitions()) {
-            throw new InvalidPartitionsException("topic " + topic.name() + " has " + topic.partitions() + " partitions, their number can only grow, not be " + count);
+            throw new InvalidPartitionsException("topic " + topic.name() + " has " + topic.partitions() + " partitions; the count can only be increased, not set to " + count);
         }
         if (count > MAX_PARTITIONS_PER_TOPIC) {
             throw tooMany(topic.name(), count);
@@ -47,6 +47,6 @@ public final class TopicRules {
     }
 
     private static InvalidPartitionsException tooMany(String topic, int partitions) {
-        return new InvalidPartitionsException("topic " + topic + ": " + partitions + " partitions; allowed are 1 to " + MAX_PARTITIONS_PER_TOPIC);
+        return new InvalidPartitionsException("topic " + topic + ": " + partitions + " partitions requested; the count must be from 1 to " + MAX_PARTITIONS_PER_TOPIC);
     }
 }

@@ -1,24 +1,24 @@
 package io.millrace.broker.peer;
 
-/** What one node asks of another one, each with bytes of its own. The numbers are part of the protocol. */
+/** The request types of the peer protocol, each with its own payload. The numbers are part of the protocol. */
 public enum Call {
-    /** A message of the quorum; nobody waits for an answer. */
+    /** A Raft message; it has no response. */
     QUORUM(0),
-    /** Who is in the cluster: before a node joins it. */
+    /** Asks for the cluster's identity and members, before a node joins. */
     INTRODUCE(1),
-    /** A node has started and wants a registration. Asked of the controller, as what follows. */
+    /** Broker registration. Sent to the controller, like the next two. */
     REGISTER(2),
-    /** A node is there, and wants its lease renewed. */
+    /** A broker heartbeat, which renews the node's lease. */
     HEARTBEAT(3),
-    /** A node stops in order, and wants others to lead what it leads. */
+    /** Asks the controller to move the node's leaderships before it stops. */
     LEAVE(4),
-    /** Where clients in the process of the node that is asked reach a certain node. */
+    /** Asks for the local port at which the receiver's in-process clients reach a given node. */
     LEAD(5),
-    /** Who is at an address where a node is looked for, of whatever cluster. */
+    /** Asks which node, of any cluster, is at the address of a missing node. */
     GREET(8),
-    /** Whether the node hears who asks. */
+    /** A keep-alive probe. */
     ALIVE(6),
-    /** Where the node's logs of some offline partitions end. Asked from metadata version 1 on. */
+    /** Asks where the node's logs of some offline partitions end. Sent from metadata version 1 on. */
     LOG_INFO(7);
 
     private static final Call[] ALL = values();
@@ -32,7 +32,7 @@ public enum Call {
         return number;
     }
 
-    /** @return null if a later release knows it */
+    /** Returns null for a number that only a later release knows. */
     static Call of(byte number) {
         for (Call call : ALL) {
             if (call.number == number) {

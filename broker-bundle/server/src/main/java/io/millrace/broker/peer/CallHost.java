@@ -6,27 +6,31 @@ import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The answering side of a connection for {@link Call}s. */
+/** The server side of a connection for {@link Call}s. */
 public final class CallHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallHost.class);
     static final byte ANSWER = 0;
     static final byte REFUSAL = 1;
 
-    /** Does what is asked. */
+    /** Handles the calls. */
     public interface Service {
 
-        /** A message without an answer. Must not block: what comes after it on the connection waits. */
+        /** Handles a one-way message. Must not block, because later frames on the connection wait for it. */
         void tell(Call call, ByteBuffer message);
 
-        /** May block. @throws RefusedException if it is not done; the caller is told why */
+        /**
+         * Handles a request; may block.
+         *
+         * @throws PeerRejectedException to reject the request; the caller receives the message
+         */
         byte[] answer(Hello from, Call call, ByteBuffer question) throws IOException, InterruptedException;
     }
 
     private CallHost() {
     }
 
-    /** Until the connection ends. */
+    /** Serves the connection until it closes. */
     public static void serve(Hello from, PeerStream stream, Service service) throws IOException {
         while (true) {
             ByteBuffer frame = stream.read();
@@ -37,8 +41,8 @@ public final class CallHost {
                     service.tell(call, frame);
                 }
             } else {
-                // What an answer waits for may come behind it on this connection.
-                Thread.ofVirtual().name("call of node " + from.node()).start(() -> answer(from, stream, service, id, call, frame));
+                // Use a separate thread: the response may depend on a later frame on this connection.
+                Thread.ofVirtual().name("request from node " + from.node()).start(() -> answer(from, stream, service, id, call, frame));
             }
         }
     }
@@ -48,11 +52,11 @@ public final class CallHost {
         byte[] bytes;
         try {
             if (call == null) {
-                throw new RefusedException("the call is unknown here; run the same release on all nodes");
+                throw new RefusedException("unknown request type; run the same release on all nodes");
             }
             bytes = service.answer(from, call, question);
         } catch (IOException | RuntimeException refused) {
-            LOG.debug("{} of node {}: {}", call, from.node(), refused.toString());
+            LOG.debug("{} request from node {} failed: {}", call, from.node(), refused.toString());
             kind = REFUSAL;
             bytes = String.valueOf(refused.getMessage()).getBytes(StandardCharsets.UTF_8);
         } catch (InterruptedException stopped) {
@@ -62,7 +66,7 @@ public final class CallHost {
         try {
             stream.write(ByteBuffer.allocate(Long.BYTES + 1 + bytes.length).putLong(id).put(kind).put(bytes).flip());
         } catch (IOException gone) {
-            LOG.debug("the answer to node {} comes too late: {}", from.node(), gone.toString());
+            LOG.debug("cannot send the response to node {}: {}", from.node(), gone.toString());
         }
     }
 }

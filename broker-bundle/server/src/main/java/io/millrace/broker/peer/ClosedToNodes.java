@@ -1,16 +1,16 @@
 package io.millrace.broker.peer;
 
 
-/** Sends other nodes away from one whose clients have to say who they are, and that has no certificate by which nodes could. */
+/** Rejects all other nodes. Used when clients must authenticate, but there is no certificate to authenticate nodes. */
 public final class ClosedToNodes implements PeerServer.Host {
 
     @Override
     public void check(Hello hello) throws RefusedException {
-        throw new RefusedException("clients of this node have to log in, and it has no certificate by which nodes could know each other; run 'millrace secure' there, or set ssl.certificate and ssl.key");
+        throw new RefusedException("the contacted node requires clients to authenticate, but has no certificate to authenticate nodes; run 'millrace secure' there, or set ssl.certificate and ssl.key");
     }
 
     @Override
     public void serve(Hello hello, PeerStream stream) {
-        // Nobody comes so far.
+        // Unreachable, because check() rejects every connection.
     }
 }

@@ -2,7 +2,7 @@ package io.millrace.broker.peer;
 
 import java.io.IOException;
 
-/** A node listens for other nodes at another address than at this one, where its clients connect. */
+/** Thrown when a node connects to a client listener, which redirects it to the peer address. */
 public final class ElsewhereException extends IOException {
 
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class ElsewhereException extends IOException {
         this.address = address;
     }
 
-    /** {@code host:port}. */
+    /** Returns the peer address, {@code host:port}. */
     public String address() {
         return address;
     }

@@ -3,13 +3,13 @@ package io.millrace.broker.peer;
 import java.nio.ByteBuffer;
 
 /**
- * Room for one frame after the other, outside the heap. Records go from a socket through it into a file: on the heap they would be copied twice more, and
- * each large frame would have the collector run. For one thread.
+ * A reusable direct buffer for frames. Records pass through it from a socket to a file. On the heap they would be
+ * copied twice more, and each large frame would trigger garbage collection. Not thread-safe.
  */
 public final class FrameBuffer {
 
     private static final int LEAST = 4 * 1024;
-    /** A larger frame has a rare large batch, whose room is not kept. */
+    /** Larger frames are rare, so their buffer is not retained. */
     private static final int MOST = 10 * 1024 * 1024;
 
     private ByteBuffer kept = ByteBuffer.allocateDirect(LEAST);

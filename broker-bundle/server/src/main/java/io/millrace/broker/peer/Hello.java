@@ -6,30 +6,30 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The first thing that a node says on a connection to another one.
+ * The first frame that a node sends on a peer connection.
  *
- * @param clusterId of the cluster that both are to be of; empty for a node that wants to join one
- * @param node      which one calls; -1 if it has no number yet
- * @param nodeEpoch of its registration; -1 if there is none
+ * @param clusterId the cluster that both nodes must belong to; empty for a node that wants to join
+ * @param node the caller's node id; -1 if it has none yet
+ * @param nodeEpoch the caller's broker epoch; -1 if it is not registered
  */
 public record Hello(Purpose purpose, String clusterId, int node, long nodeEpoch) {
 
-    /** What the connection is for. */
+    /** The purpose of the connection. The ordinals are part of the protocol; do not reorder. */
     public enum Purpose {
-        /** Small requests and their answers, of whoever wants something. */
+        /** Small requests and their responses; see {@link Call}. */
         CALLS,
-        /** Records of partitions that the caller follows. */
+        /** Replication of the partitions that the caller follows. */
         REPLICATION,
-        /** The Kafka protocol, spoken by the caller or by a client in its process, after a {@link Visit}. */
+        /** The Kafka protocol, used by the caller or by a client in its process, after a {@link KafkaPreamble}. */
         KAFKA
     }
 
-    /** Nobody else begins so. */
+    /** Distinguishes a hello from the first frame of any other protocol. */
     static final int MAGIC = 0x4D52_504E;
     /** The layout of this frame. Version 1 of the protocol accepts no other, so {@link ProtocolVersions} follow it. */
     private static final short LAYOUT = 1;
 
-    /** Whether it is a node that begins to speak so. @param frame not moved */
+    /** Returns whether the frame is a hello, without changing its position. */
     public static boolean isOne(ByteBuffer frame) {
         return frame.remaining() >= Integer.BYTES && frame.getInt(frame.position()) == MAGIC;
     }
@@ -45,15 +45,15 @@ public record Hello(Purpose purpose, String clusterId, int node, long nodeEpoch)
 
     static Hello read(DataInputStream in) throws IOException {
         if (in.readInt() != MAGIC) {
-            throw new IOException("no node of a cluster speaks like this");
+            throw new IOException("the first frame is not from a Millrace node");
         }
         short version = in.readShort();
         if (version != LAYOUT) {
-            throw new RefusedException("it speaks version " + version + " of the protocol between nodes, this one " + LAYOUT + "; run the same release on both");
+            throw new RefusedException("the connecting node uses peer protocol version " + version + ", the contacted node version " + LAYOUT + "; run the same release on both");
         }
         int purpose = in.readByte();
         if (purpose < 0 || purpose >= Purpose.values().length) {
-            throw new RefusedException("purpose " + purpose + " is unknown; run the same release on both nodes");
+            throw new RefusedException("unknown connection purpose " + purpose + "; run the same release on both nodes");
         }
         return new Hello(Purpose.values()[purpose], in.readUTF(), in.readInt(), in.readLong());
     }

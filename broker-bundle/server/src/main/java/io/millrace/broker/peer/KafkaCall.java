@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** A connection on which this node is a client of another one, in the Kafka protocol. One request at a time; not thread-safe. */
+/** A Kafka protocol client connection to another node. One request at a time; not thread-safe. */
 public final class KafkaCall implements AutoCloseable {
 
     private static final String CLIENT = "millrace-node";
@@ -30,14 +30,18 @@ public final class KafkaCall implements AutoCloseable {
         return new KafkaCall(PeerStream.connect(address, Recognition.NONE));
     }
 
-    /** Where a node is known as one. @param stream on which the Kafka protocol is spoken from here on */
+    /**
+     * Uses an authenticated peer connection.
+     *
+     * @param stream a connection that carries the Kafka protocol from here on
+     */
     public static KafkaCall over(PeerStream stream) {
         return new KafkaCall(stream);
     }
 
-    /** Blocks for the response, but not for longer: then the connection is closed. */
+    /** Blocks for the response. Closes the connection on a timeout. */
     public AbstractResponse send(AbstractRequest request, Duration atMost) throws IOException {
-        // A node that is paused, or that speaks another protocol, would keep this thread for ever.
+        // A node that is paused, or speaks another protocol, would block this thread forever.
         CompletableFuture<Void> answered = new CompletableFuture<>();
         answered.orTimeout(atMost.toMillis(), TimeUnit.MILLISECONDS).whenComplete((_, late) -> {
             if (late != null) {
@@ -47,7 +51,7 @@ public final class KafkaCall implements AutoCloseable {
         try {
             return send(request);
         } catch (AsynchronousCloseException late) {
-            throw new IOException("no answer within " + atMost.toSeconds() + " s", late);
+            throw new IOException("no response within " + atMost.toSeconds() + " s", late);
         } finally {
             answered.complete(null);
         }

@@ -22,8 +22,8 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Nodes show each other certificates of one authority. That may sign clients' certificates, too, so a node's has one of certain common names. Nothing is read
- * before there is another node.
+ * Authenticates nodes by mutual TLS, with certificates from one CA. That CA may also sign client certificates, so a
+ * node's certificate must have one of the configured common names. No file is read until there is another node.
  */
 public final class NodeCertificates implements Recognition {
 
@@ -31,13 +31,13 @@ public final class NodeCertificates implements Recognition {
     private final List<Pattern> names;
     private final String spelled;
     private final boolean required;
-    /** Null until it is needed. Guarded by the monitor. */
+    /** Loaded lazily. Guarded by the monitor. */
     private TlsServer keys;
 
     /**
-     * @param keys  asks those who call for a certificate, and trusts the authority of the nodes alone
-     * @param names common names of nodes; a star stands for any letters
-     * @param required false while a cluster is secured whose nodes have no certificates yet
+     * @param keys a TLS context that requires client certificates and trusts only the nodes' CA
+     * @param names the common names of nodes; {@code *} matches any characters
+     * @param required false while a cluster is being secured and some nodes have no certificate yet
      */
     public NodeCertificates(Supplier<TlsServer> keys, List<String> names, boolean required) {
         this.required = required;
@@ -47,7 +47,11 @@ public final class NodeCertificates implements Recognition {
         this.spelled = String.join(", ", names);
     }
 
-    /** This node's. @throws IllegalStateException if they cannot be used, with the mend */
+    /**
+     * Returns this node's keys.
+     *
+     * @throws IllegalStateException if they are unusable; the message names the fix
+     */
     public synchronized TlsServer keys() {
         if (keys == null) {
             keys = making.get();
@@ -84,18 +88,18 @@ public final class NodeCertificates implements Recognition {
 
     private void check(SSLSession session) throws RefusedException {
         if (!isNode(session)) {
-            throw new RefusedException("the certificate of the other side, " + subject(session) + ", is not one of a node; those are called " + spelled
+            throw new RefusedException("the peer's certificate, " + subject(session) + ", is not a node certificate; its common name must match " + spelled
                     + " (cluster.ssl.names)");
         }
     }
 
-    /** Whether the other side of an encrypted connection is a node. Only for connections that trust nobody but the nodes' authority. */
+    /** Returns whether the TLS peer is a node. Valid only for connections that trust the nodes' CA alone. */
     public boolean isNode(SSLSession session) {
         String subject = subject(session);
         return !subject.isEmpty() && names.stream().anyMatch(name -> name.matcher(subject).matches());
     }
 
-    /** Whether others can call this node by that name or address. */
+    /** Returns whether this node's certificate is valid for that host name or address. */
     public boolean isFor(String host) {
         int dot = host.indexOf('.');
         return hosts().stream().anyMatch(name -> name.equalsIgnoreCase(host) || dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot))
@@ -110,7 +114,7 @@ public final class NodeCertificates implements Recognition {
         }
     }
 
-    /** Names and addresses that this node's certificate is for. */
+    /** Returns the host names and addresses in this node's certificate. */
     public List<String> hosts() {
         return keys().hosts();
     }
@@ -129,7 +133,7 @@ public final class NodeCertificates implements Recognition {
     @Override
     public IOException explained(SSLException failed, InetSocketAddress other) {
         Instant expires = keys().expires();
-        return expires.isBefore(Instant.now()) ? new RefusedException("this node's certificate has expired at " + expires + "; " + CertificateTrouble.NEW_ONE)
+        return expires.isBefore(Instant.now()) ? new RefusedException("this node's certificate expired at " + expires + "; " + CertificateTrouble.NEW_ONE)
                 : CertificateTrouble.ofCalled(failed, other);
     }
 }

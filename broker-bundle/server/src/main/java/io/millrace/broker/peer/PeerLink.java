@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The calling side for {@link Call}s to one address. Connects when there is something to send, and anew when the connection ended. What cannot be sent is
- * lost: messages silently, calls with a failure. Thread-safe; never blocks.
+ * The client side for {@link Call}s to one address. Connects and reconnects on demand. If a send fails, a one-way
+ * message is dropped and a request fails. Thread-safe; never blocks.
  */
 final class PeerLink implements AutoCloseable {
 
@@ -48,23 +48,26 @@ final class PeerLink implements AutoCloseable {
         Thread.ofVirtual().name("link to node at " + address).start(this::work);
     }
 
-    /** Another connection to the same node, which ends when that gives no sign of life. */
+    /** Closes another connection to the same node when the node stops responding to keep-alive probes. */
     void watch(PeerStream other) {
         signs.watch(other);
     }
 
     void tell(Call call, byte[] message) {
-        // A full queue is one that nobody reads: the message would come too late.
+        // Drop the message if the queue is full: it would arrive too late anyway.
         waiting.offer(new Outgoing(NO_ANSWER, frame(NO_ANSWER, call, message)));
     }
 
-    /** Fails with {@link RefusedException} if the other node does not do it, with another {@link IOException} if it is unknown whether it did. */
+    /**
+     * Sends a request. Fails with {@link PeerRejectedException} if the other node rejects it, or with another
+     * {@link IOException} if the outcome is unknown.
+     */
     CompletableFuture<ByteBuffer> ask(Call call, byte[] question, long timeoutMillis) {
         long id = lastId.incrementAndGet();
         CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
         asked.put(id, answer);
         if (closed || !waiting.offer(new Outgoing(id, frame(id, call, question)))) {
-            answer.completeExceptionally(new IOException("the node at " + address + " takes no calls"));
+            answer.completeExceptionally(new IOException("cannot send to the node at " + address + ": the link is closed or its queue is full"));
         }
         return answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> asked.remove(id));
     }
@@ -94,15 +97,15 @@ final class PeerLink implements AutoCloseable {
                 open = PeerServer.call(address, hello.get(), recognition, oldestVersion.getAsInt());
                 stream = open;
                 PeerStream reading = open;
-                Thread.ofVirtual().name("answers of node at " + address).start(() -> read(reading));
+                Thread.ofVirtual().name("responses from node at " + address).start(() -> read(reading));
                 signs.watch(reading);
             }
             open.write(next.frame);
         } catch (IOException | RuntimeException failed) {
-            LOG.debug("node at {}: {}", address, failed.toString());
+            LOG.debug("cannot send to the node at {}: {}", address, failed.toString());
             fail(next, failed);
             ended(stream);
-            // Likewise all that was to follow: whoever sent it does not wait for long, or sends it again.
+            // Fail the queued calls too: their senders time out soon, or retry.
             for (Outgoing lost = waiting.poll(); lost != null; lost = waiting.poll()) {
                 fail(lost, failed);
             }
@@ -132,9 +135,9 @@ final class PeerLink implements AutoCloseable {
                 }
             }
         } catch (IOException | RuntimeException gone) {
-            LOG.debug("node at {}: {}", address, gone.toString());
+            LOG.debug("connection to the node at {} closed: {}", address, gone.toString());
             ended(from);
-            IOException lost = new IOException("the connection to the node at " + address + " ended: " + gone.getMessage());
+            IOException lost = new IOException("the connection to the node at " + address + " was closed: " + gone.getMessage());
             asked.values().forEach(answer -> answer.completeExceptionally(lost));
         }
     }
@@ -153,7 +156,7 @@ final class PeerLink implements AutoCloseable {
         closed = true;
         ended(stream);
         waiting.offer(new Outgoing(NO_ANSWER, null));
-        IOException stopped = new IOException("this node stops");
+        IOException stopped = new IOException("this node is shutting down");
         asked.values().forEach(answer -> answer.completeExceptionally(stopped));
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** The connections on which this node calls others, by address. Thread-safe; never blocks. */
+/** This node's outgoing connections for {@link Call}s, by address. Thread-safe; never blocks. */
 public final class PeerLinks implements AutoCloseable {
 
     private final Supplier<Hello> hello;
@@ -16,12 +16,12 @@ public final class PeerLinks implements AutoCloseable {
     private final IntSupplier oldestVersion;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
 
-    /** @param hello how this node introduces itself, asked for each connection */
+    /** @param hello supplies the hello for each new connection */
     public PeerLinks(Supplier<Hello> hello, Recognition recognition) {
         this(hello, recognition, () -> 1);
     }
 
-    /** @param oldestVersion of the peer protocol that other nodes may speak, asked for each connection */
+    /** @param oldestVersion supplies the oldest acceptable peer protocol version for each new connection */
     public PeerLinks(Supplier<Hello> hello, Recognition recognition, IntSupplier oldestVersion) {
         this.oldestVersion = oldestVersion;
         this.hello = hello;
@@ -40,20 +40,20 @@ public final class PeerLinks implements AutoCloseable {
         return new InetSocketAddress(host.startsWith("[") ? host.substring(1, host.length() - 1) : host, Integer.parseInt(address.substring(colon + 1)));
     }
 
-    /** Sends a message, which may be lost. */
+    /** Sends a one-way message, which may be lost. */
     public void tell(String address, Call call, byte[] message) {
         link(address).tell(call, message);
     }
 
     /**
-     * Fails with {@link RefusedException} if the other node does not do it, with another {@link java.io.IOException} or a
-     * {@link java.util.concurrent.TimeoutException} if it is unknown whether it did.
+     * Sends a request. Fails with {@link PeerRejectedException} if the other node rejects it, or with another
+     * {@link java.io.IOException} or a {@link java.util.concurrent.TimeoutException} if the outcome is unknown.
      */
     public CompletableFuture<ByteBuffer> ask(String address, Call call, byte[] question, long timeoutMillis) {
         return link(address).ask(call, question, timeoutMillis);
     }
 
-    /** Ends the connection, whoever made it, when the node at that address gives no sign of life. */
+    /** Closes the connection, incoming or outgoing, when the node at that address stops responding to keep-alives. */
     public void watch(PeerStream stream, String address) {
         link(address).watch(stream);
     }

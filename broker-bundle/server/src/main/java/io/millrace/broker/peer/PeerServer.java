@@ -24,38 +24,38 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listens for other nodes. Each connection has a thread. */
+/** The peer listener, with one thread per connection. Also implements both sides of the peer handshake. */
 public final class PeerServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
     private static final int LONGEST_HELLO = 64 * 1024;
-    /** Before the refusal of who is no node's listener, and knows where that is. */
+    /** The prefix of the rejection with which a client listener redirects a node. Part of the protocol. */
     private static final String ELSEWHERE = "nodes connect at ";
-    /** Who has not said for so long what it wants, is no node. */
+    /** A connection that has not completed the handshake by then is closed. */
     private static final long ENTER_SECONDS = 10;
-    /** Of those who still have to: each costs little, and nodes need milliseconds. */
+    /** Each pending handshake is cheap, and a real node completes it in milliseconds. */
     private static final int MOST_ENTERING = 1_000;
     private static final int TELL_SECONDS = 10;
     private static final int MOST_TOLD = 100;
 
-    /** Serves connections, each until it ends. */
+    /** Serves accepted connections. */
     public interface Host {
 
-        /** Of the peer protocol; nodes that speak only earlier ones are refused. */
+        /** Returns the oldest acceptable peer protocol version. Nodes that speak only earlier ones are rejected. */
         default short oldestVersion() {
             return 1;
         }
 
-        /** @throws RefusedException if the node may not call for that; it is told why */
+        /** @throws PeerRejectedException to reject the connection; the caller receives the message */
         void check(Hello hello) throws IOException;
 
-        /** The connection ends when this returns. */
+        /** The connection is closed when this returns. */
         void serve(Hello hello, PeerStream stream) throws IOException, InterruptedException;
     }
 
     private final ServerSocketChannel server;
     private final Set<PeerStream> streams = ConcurrentHashMap.newKeySet();
-    /** When refusals were told last, by their reason. */
+    /** When each rejection reason was last logged. */
     private final Map<String, Long> told = new ConcurrentHashMap<>();
     private final AtomicInteger entering = new AtomicInteger();
     private volatile boolean closed;
@@ -64,7 +64,11 @@ public final class PeerServer implements AutoCloseable {
         this.server = server;
     }
 
-    /** Takes the address. @throws IllegalStateException naming it if it cannot be had */
+    /**
+     * Binds the address.
+     *
+     * @throws IllegalStateException naming the address, if it cannot be bound
+     */
     public static PeerServer bind(InetSocketAddress address) {
         try {
             ServerSocketChannel server = ServerSocketChannel.open();
@@ -81,7 +85,7 @@ public final class PeerServer implements AutoCloseable {
         }
     }
 
-    /** With the real port. */
+    /** Returns the bound address, with the actual port. */
     public InetSocketAddress address() {
         try {
             return (InetSocketAddress) server.getLocalAddress();
@@ -90,9 +94,13 @@ public final class PeerServer implements AutoCloseable {
         }
     }
 
-    /** @param recognition by which those who call are known as nodes */
+    /**
+     * Starts accepting connections.
+     *
+     * @param authenticator authenticates the connecting nodes
+     */
     public void accept(Host host, Recognition recognition) {
-        Thread.ofVirtual().name("nodes' acceptor").start(() -> {
+        Thread.ofVirtual().name("peer acceptor").start(() -> {
             while (!closed) {
                 try {
                     SocketChannel channel = server.accept();
@@ -100,7 +108,7 @@ public final class PeerServer implements AutoCloseable {
                 } catch (ClosedChannelException ended) {
                     return;
                 } catch (IOException | RuntimeException failed) {
-                    LOG.warn("cannot accept a connection of another node: {}", failed.toString());
+                    LOG.warn("cannot accept a connection from another node: {}", failed.toString());
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
                 }
             }
@@ -137,7 +145,7 @@ public final class PeerServer implements AutoCloseable {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException broken) {
-            LOG.error("{}: cannot be served", Thread.currentThread().getName(), broken);
+            LOG.error("{}: unexpected error on the peer connection", Thread.currentThread().getName(), broken);
         }
     }
 
@@ -145,17 +153,18 @@ public final class PeerServer implements AutoCloseable {
         try {
             return PeerStream.accepted(channel, recognition);
         } catch (RefusedException refused) {
-            // It is told why; but would not hear it if the connection ended with something unread.
+            // Drain the input: closing with unread data would reset the connection before the other node reads the
+            // reason.
             channel.shutdownOutput();
             ByteBuffer unread = ByteBuffer.allocate(LONGEST_HELLO);
             while (unread.hasRemaining() && channel.read(unread) >= 0) {
-                LOG.trace("{} bytes of a refused node", unread.position());
+                LOG.trace("discarded {} bytes from a rejected node", unread.position());
             }
             throw refused;
         }
     }
 
-    /** Who is refused tries again at once, for as long as it runs. */
+    /** Rate-limits the warning, because a rejected node retries immediately and indefinitely. */
     private void tell(RefusedException refused) {
         long now = System.nanoTime();
         if (told.size() > MOST_TOLD) {
@@ -164,11 +173,11 @@ public final class PeerServer implements AutoCloseable {
         Long last = told.get(refused.getMessage());
         if (last == null || now - last > TimeUnit.SECONDS.toNanos(TELL_SECONDS)) {
             told.put(refused.getMessage(), now);
-            LOG.warn("{}: refused, {}", Thread.currentThread().getName(), refused.getMessage());
+            LOG.warn("{}: connection rejected: {}", Thread.currentThread().getName(), refused.getMessage());
         }
     }
 
-    /** @return null if it was refused */
+    /** Performs the server side of the handshake. Returns null if the connection was rejected. */
     private Hello welcome(PeerStream stream, Host host) throws IOException {
         try {
             ByteBuffer first = stream.read(LONGEST_HELLO);
@@ -176,29 +185,33 @@ public final class PeerServer implements AutoCloseable {
             Hello hello = Hello.read(in);
             stream.negotiated(ProtocolVersions.from(host.oldestVersion()).negotiate(ProtocolVersions.read(in)));
             host.check(hello);
-            stream.write(welcome(""));
+            stream.write(handshakeResponse(""));
             return hello;
         } catch (RefusedException refused) {
             tell(refused);
-            stream.write(welcome(refused.getMessage()));
+            stream.write(handshakeResponse(refused.getMessage()));
             return null;
         }
     }
 
-    /** Whether that is how it ends if this node encrypts and the other one does not. */
+    /** Returns whether the failure indicates that this node uses TLS and the other does not. */
     public static boolean isOpen(IOException failed) {
         String told = String.valueOf(failed.getMessage());
         return failed instanceof EOFException || told.contains("went away") || told.contains("nrecognized SSL message");
     }
 
-    /** What a listener for clients answers to a node. @param address where nodes are listened for, {@code host:port} */
+    /**
+     * Returns the redirect that a client listener sends to a node.
+     *
+     * @param address the peer address, {@code host:port}
+     */
     public static ByteBuffer elsewhere(String address) throws IOException {
-        ByteBuffer answer = welcome(ELSEWHERE + address);
+        ByteBuffer answer = handshakeResponse(ELSEWHERE + address);
         return ByteBuffer.allocate(Integer.BYTES + answer.remaining()).putInt(answer.remaining()).put(answer).flip();
     }
 
-    /** @param refusal empty if there is none */
-    private static ByteBuffer welcome(String refusal) throws IOException {
+    /** @param rejection the reason for a rejection; empty if the connection is accepted */
+    private static ByteBuffer handshakeResponse(String refusal) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeUTF(refusal);
@@ -206,12 +219,16 @@ public final class PeerServer implements AutoCloseable {
         return ByteBuffer.wrap(bytes.toByteArray());
     }
 
-    /** Connects to another node. @throws RefusedException if it does not want to be called for that */
+    /**
+     * Connects to another node.
+     *
+     * @throws PeerRejectedException if it rejects the connection
+     */
     public static PeerStream call(InetSocketAddress address, Hello hello, Recognition recognition) throws IOException {
         return call(address, hello, recognition, 1);
     }
 
-    /** @param oldest version of the peer protocol that the other node may speak */
+    /** @param oldest the oldest acceptable peer protocol version */
     public static PeerStream call(InetSocketAddress address, Hello hello, Recognition recognition, int oldest) throws IOException {
         try {
             return callOnce(address, hello, recognition, oldest);
@@ -261,7 +278,7 @@ public final class PeerServer implements AutoCloseable {
         try {
             server.close();
         } catch (IOException failed) {
-            LOG.debug("closing the listener for other nodes: {}", failed.toString());
+            LOG.debug("cannot close the peer listener: {}", failed.toString());
         }
         streams.forEach(PeerStream::close);
     }

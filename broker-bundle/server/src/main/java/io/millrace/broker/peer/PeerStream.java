@@ -16,8 +16,8 @@ import javax.net.ssl.SSLException;
 import org.apache.kafka.common.network.TransferableChannel;
 
 /**
- * One connection: frames, each a size of four bytes and so many bytes. One thread reads; any thread writes. The threads are never interrupted: that would
- * close the connection.
+ * A peer connection that carries frames, each prefixed with a four-byte size. One thread reads; any thread may write.
+ * These threads must never be interrupted, because that would close the connection.
  */
 public final class PeerStream implements AutoCloseable {
 
@@ -25,24 +25,28 @@ public final class PeerStream implements AutoCloseable {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
     private static final int AGREE_SECONDS = 30;
     private static final int CONNECT_MILLIS = 500;
-    /** How it begins who encrypts, and does not understand: type 21, and version 3 of what was called SSL then. */
+    /**
+     * The first two bytes of a TLS alert (record type 21, major version 3), which is how a TLS peer answers plaintext.
+     */
     private static final int TLS_ALERT = 0x15_03;
-    /** A heap buffer is read through a direct one of the same size, which the JDK keeps per thread: so none is large. */
+    /**
+     * The JDK reads into a heap buffer through a per-thread direct buffer of the same size. Chunking keeps that small.
+     */
     private static final int CHUNK = 128 * 1024;
 
-    /** Writes something large where it goes, such as a slice of a file. */
+    /** Writes a large payload, such as a file slice, directly to the connection. */
     @FunctionalInterface
     public interface Body {
         void writeTo(TransferableChannel channel) throws IOException;
     }
 
     private final SocketChannel channel;
-    /** Null if nothing is encrypted. */
+    /** Null on a plaintext connection. */
     private final TlsChannel tls;
     private final ReentrantLock writing = new ReentrantLock();
     private final ByteBuffer size = ByteBuffer.allocate(Integer.BYTES);
 
-    /** What was read before it was known how the other side speaks; the reader's. */
+    /** The bytes that were read to detect TLS. Confined to the reading thread. */
     private ByteBuffer begun;
     /** Set by the handshake, before other threads get the stream. */
     private short version;
@@ -58,12 +62,16 @@ public final class PeerStream implements AutoCloseable {
         channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     }
 
-    /** Of anybody who has connected. @param tls null if nothing is encrypted */
+    /**
+     * Wraps an unauthenticated incoming connection.
+     *
+     * @param tls null on a plaintext connection
+     */
     static PeerStream over(SocketChannel channel, TlsChannel tls) {
         return new PeerStream(channel, tls, NOTHING);
     }
 
-    /** Of a node that has connected. Blocks until it is known as one. */
+    /** Wraps an incoming connection from a node. Blocks until the node is authenticated. */
     static PeerStream accepted(SocketChannel channel, Recognition recognition) throws IOException {
         set(channel);
         ByteBuffer first = ByteBuffer.allocate(1);
@@ -71,12 +79,12 @@ public final class PeerStream implements AutoCloseable {
             channel.read(first);
         }
         first.flip();
-        // No first word between nodes is so long that the first byte of its size is another one, and TLS begins with 22.
+        // A hello is short, so the first byte of its size is 0. A TLS handshake starts with 22.
         boolean isOpen = first.hasRemaining() && first.get(0) == 0;
         return isOpen ? new PeerStream(channel, null, first) : new PeerStream(channel, recognition.called(channel, first), NOTHING);
     }
 
-    /** @throws IOException if nobody listens there, or does not answer in time */
+    /** @throws IOException if the connection is refused or times out */
     static PeerStream connect(InetSocketAddress address, Recognition recognition) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
@@ -89,29 +97,33 @@ public final class PeerStream implements AutoCloseable {
         }
     }
 
-    /** Whatever listens there may never say anything. */
+    /** Performs the TLS handshake with a timeout, because the other side may never respond. */
     private static TlsChannel agreed(SocketChannel channel, InetSocketAddress address, Recognition recognition) throws IOException {
         CompletableFuture<Void> agreed = closeAfter(AGREE_SECONDS, channel);
         try {
             return recognition.calling(channel, address);
         } catch (AsynchronousCloseException late) {
-            throw new IOException("no answer within " + AGREE_SECONDS + " s", late);
+            throw new IOException("the TLS handshake timed out after " + AGREE_SECONDS + " s", late);
         } finally {
             agreed.complete(null);
         }
     }
 
-    /** Blocks for the next frame. @throws EOFException if the other side ended */
+    /**
+     * Blocks for the next frame.
+     *
+     * @throws EOFException if the other side has closed the connection
+     */
     public ByteBuffer read() throws IOException {
         return read(MOST_BYTES);
     }
 
-    /** As above, into a buffer that is used again. The frame is there until the next one is read into it. */
+    /** Like {@link #read()}, into a reusable buffer. The frame is valid until the next read into that buffer. */
     public ByteBuffer read(FrameBuffer kept) throws IOException {
         return readBody(kept.room(readSize(MOST_BYTES)));
     }
 
-    /** As {@link #read()}, of who is not known yet. */
+    /** Like {@link #read()}, with a lower size limit for a peer that has not completed the handshake. */
     ByteBuffer read(int most) throws IOException {
         return readBody(ByteBuffer.allocate(readSize(most)));
     }
@@ -121,10 +133,10 @@ public final class PeerStream implements AutoCloseable {
         begun = NOTHING;
         int bytes = size.flip().getInt();
         if (tls == null && bytes >>> Short.SIZE == TLS_ALERT) {
-            throw new SSLException("the other side encrypts");
+            throw new SSLException("the other node requires TLS");
         }
         if (bytes < 0 || bytes > most) {
-            throw new IOException("a frame of " + bytes + " bytes; at most " + most + " are allowed here between nodes");
+            throw new IOException("a frame of " + bytes + " bytes; at most " + most + " are allowed on this peer connection");
         }
         return bytes;
     }
@@ -148,7 +160,7 @@ public final class PeerStream implements AutoCloseable {
         write(frame, 0, _ -> { });
     }
 
-    /** @param bytes that the body will write behind the head */
+    /** @param bytes the number of bytes that the body writes after the head */
     public void write(ByteBuffer head, int bytes, Body body) throws IOException {
         writing.lock();
         try {
@@ -166,17 +178,17 @@ public final class PeerStream implements AutoCloseable {
         }
     }
 
-    /** For who speaks another protocol from here on, without frames. */
+    /** Returns the socket, for callers that switch to another protocol. */
     public SocketChannel channel() {
         return channel;
     }
 
-    /** Through which that is to be spoken; null if nothing is encrypted. */
+    /** Returns the TLS layer that such callers must use; null on a plaintext connection. */
     public TlsChannel tls() {
         return tls;
     }
 
-    /** The version of the peer protocol that both nodes speak on this connection; 1 with a release that does not negotiate. */
+    /** Returns the negotiated peer protocol version; 1 with a release that does not negotiate. */
     public short version() {
         return version;
     }
@@ -199,7 +211,7 @@ public final class PeerStream implements AutoCloseable {
         return channel.toString();
     }
 
-    /** Unless the result is completed before. */
+    /** Closes the channel after the timeout, unless the returned future is completed first. */
     static CompletableFuture<Void> closeAfter(long seconds, SocketChannel channel) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         done.orTimeout(seconds, TimeUnit.SECONDS).whenComplete((_, late) -> {
@@ -214,7 +226,7 @@ public final class PeerStream implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException _) {
-            // It ended before.
+            // The connection is already closed.
         }
     }
 }

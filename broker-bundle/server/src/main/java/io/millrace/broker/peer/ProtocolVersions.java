@@ -15,7 +15,7 @@ record ProtocolVersions(short min, short max) {
     static final ProtocolVersions SUPPORTED = new ProtocolVersions((short) 1, (short) 2);
     private static final ProtocolVersions FIRST = new ProtocolVersions((short) 1, (short) 1);
 
-    /** What this release speaks, from that version on. */
+    /** Returns the versions that this release supports, from {@code oldest} on. */
     static ProtocolVersions from(int oldest) {
         return new ProtocolVersions((short) Math.max(oldest, SUPPORTED.min), SUPPORTED.max);
     }
@@ -26,7 +26,7 @@ record ProtocolVersions(short min, short max) {
         if (common < Math.max(min, other.min)) {
             throw new RefusedException("the nodes have no version of the peer protocol in common (" + other + " and "
                     + this + "); upgrade the older node."
-                    + " A cluster does not take an earlier release back once all its nodes ran a later one");
+                    + " A cluster rejects an earlier release once all its nodes have run a later one");
         }
         return common;
     }
@@ -36,7 +36,7 @@ record ProtocolVersions(short min, short max) {
         out.writeShort(max);
     }
 
-    /** @param rest what follows the fields of version 1 in a frame */
+    /** @param rest the bytes after the version 1 fields of a frame */
     static ProtocolVersions read(DataInputStream rest) throws IOException {
         return rest.available() == 0 ? FIRST : new ProtocolVersions(rest.readShort(), rest.readShort());
     }

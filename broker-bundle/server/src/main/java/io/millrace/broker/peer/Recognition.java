@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import javax.net.ssl.SSLException;
 
-/** How two nodes know each other before one of them says anything. Thread-safe. */
+/** Authenticates two nodes to each other before the peer handshake. Thread-safe. */
 public interface Recognition {
 
-    /** They do not: whoever can connect is a node. For networks that are trusted. */
+    /** No authentication: anything that can connect counts as a node. For trusted networks. */
     Recognition NONE = new Recognition() {
 
         @Override
@@ -25,27 +25,31 @@ public interface Recognition {
     };
 
     /**
-     * For the node that calls; blocks.
+     * Authenticates an outgoing connection. Blocks.
      *
-     * @return what to speak through from now on; null for the channel itself
-     * @throws RefusedException if one of both does not know the other as a node; names the mend
+     * @return the TLS layer to use from now on; null for plaintext
+     * @throws PeerRejectedException if either node rejects the other; the message names the fix
      */
     TlsChannel calling(SocketChannel channel, InetSocketAddress other) throws IOException;
 
-    /** Likewise, for the node that is called. @param begun what was read of the connection already */
+    /**
+     * Like {@link #authenticateOutgoing}, for an incoming connection.
+     *
+     * @param prefix the bytes already read from the connection
+     */
     TlsChannel called(SocketChannel channel, ByteBuffer begun) throws IOException;
 
-    /** Whether nodes have something to show. */
+    /** Returns whether nodes present certificates. */
     default boolean isClosed() {
         return this != NONE;
     }
 
-    /** Whether those are taken for nodes, too, that have nothing to show: as long as not all of them do. */
+    /** Returns whether nodes without a certificate are accepted too, as they are while a cluster is being secured. */
     default boolean takesOpen() {
         return this == NONE;
     }
 
-    /** The other node has said no: it does so with the first answer. @return what to throw */
+    /** Returns the exception to throw for a TLS rejection, which arrives with the other node's first response. */
     default IOException explained(SSLException failed, InetSocketAddress other) {
         return failed;
     }

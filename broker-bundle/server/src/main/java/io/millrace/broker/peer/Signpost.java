@@ -13,24 +13,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands at the client listener of a node that cannot start without other nodes, and tells those where it listens for
- * them: that address is all they may know of it. Clients are disconnected, and try again or elsewhere.
+ * Serves the client listener while the node's startup waits for other nodes. It redirects those nodes to the peer
+ * address, because the client address may be all they know. Clients are disconnected, and retry here or elsewhere.
  */
 public final class Signpost implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Signpost.class);
-    /** During a usual start, clients wait in the listener's backlog and are served. */
+    /** During a normal startup, clients wait in the listener's backlog and are then served. */
     private static final long PATIENCE_MILLIS = 2_000;
     private static final int POLL_MILLIS = 50;
     private static final int ANSWER_SECONDS = 10;
     private static final int LONGEST_FRAME = 64 * 1024;
     private static final int MOST_CONNECTIONS = 100;
 
-    /** A listener that nobody else accepts from yet. */
+    /** A bound listener that is not accepting connections yet. */
     @FunctionalInterface
     public interface Backlog {
 
-        /** @return null if nobody connected in time */
+        /** Returns the next connection, or null on a timeout. */
         SocketChannel poll(int millis) throws IOException;
     }
 
@@ -43,14 +43,14 @@ public final class Signpost implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param tls       of that listener; null if it does not encrypt
-     * @param isStalled whether the start waits for other nodes
+     * @param tls the listener's TLS context; null for plaintext
+     * @param isStalled whether startup is waiting for other nodes
      */
     public Signpost(Backlog backlog, TlsServer tls, String peerAddress, BooleanSupplier isStalled) {
         this.backlog = backlog;
         this.tls = tls;
         this.peerAddress = peerAddress;
-        this.thread = Thread.ofVirtual().name("signpost").start(() -> work(isStalled));
+        this.thread = Thread.ofVirtual().name("startup redirector").start(() -> work(isStalled));
     }
 
     private void work(BooleanSupplier isStalled) {
@@ -97,7 +97,7 @@ public final class Signpost implements AutoCloseable {
         }
     }
 
-    /** When it returns, nothing more is taken from the listener. */
+    /** Stops accepting. No connection is taken from the listener after this returns. */
     @Override
     public void close() {
         closed = true;

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the connections to a node that gives no sign of life. The system would send again what was lost, ever more rarely: after a network was broken for minutes, nodes
- * would not hear of each other for minutes more. A new connection works at once. Thread-safe.
+ * Closes the connections to a node that stops responding to keep-alive probes. TCP retransmits with exponential
+ * backoff, so after a network outage of minutes the old connections would stay silent for minutes more. A new
+ * connection works at once. Thread-safe.
  */
 final class SignsOfLife {
 
@@ -24,7 +25,7 @@ final class SignsOfLife {
     private final Set<PeerStream> watched = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean asks = new AtomicBoolean();
 
-    /** @param question to the node, which fails after {@link #LIMIT_MILLIS} */
+    /** @param ping sends a probe to the node, which fails after {@link #TIMEOUT_MILLIS} */
     SignsOfLife(Supplier<CompletableFuture<ByteBuffer>> question) {
         this.question = question;
     }
@@ -39,10 +40,10 @@ final class SignsOfLife {
     private void ask(long heard) {
         question.get().whenComplete((_, failed) -> {
             long now = System.nanoTime();
-            // An earlier release does not know the question, and says so.
+            // An earlier release rejects the unknown request, which also proves that it is alive.
             boolean isAlive = failed == null || failed instanceof RefusedException || failed.getCause() instanceof RefusedException;
             if (!isAlive && now - heard >= TimeUnit.MILLISECONDS.toNanos(LIMIT_MILLIS)) {
-                LOG.debug("nothing is heard on {}: {}", watched, failed.toString());
+                LOG.debug("keep-alive timed out, closing {}: {}", watched, failed.toString());
                 watched.forEach(PeerStream::close);
             }
             watched.removeIf(stream -> !stream.isOpen());
@@ -51,7 +52,7 @@ final class SignsOfLife {
                 return;
             }
             asks.set(false);
-            // One may have come in between.
+            // A stream may have been added in the meantime.
             if (!watched.isEmpty() && asks.compareAndSet(false, true)) {
                 ask(now);
             }

@@ -8,14 +8,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * What a node says before the Kafka protocol is spoken on a connection to another one.
+ * The frame that a node sends before a peer connection switches to the Kafka protocol.
  *
- * @param secret by which clients in the calling node's process log in; empty if it is the node itself that speaks
- * @param port   at which such a client reached the node that is called, on its own machine; 0 for the node itself
+ * @param secret the secret with which clients in the calling node's process authenticate; empty if the node itself is
+ *     the client
+ * @param port the port on the calling node's machine at which such a client connected; 0 for the node itself
  */
 public record Visit(String secret, int port) {
 
-    /** Of the node itself. */
+    /** The preamble of the node's own requests. */
     public static final Visit OWN = new Visit("", 0);
 
     public ByteBuffer bytes() throws IOException {

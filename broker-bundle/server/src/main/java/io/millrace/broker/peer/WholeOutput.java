@@ -6,7 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.SocketChannel;
 import org.apache.kafka.common.network.TransferableChannel;
 
-/** Kafka's classes write to it; each write blocks until all of it is sent. */
+/** A channel for Kafka's send classes, on which each write blocks until all its bytes are sent. */
 record WholeOutput(SocketChannel channel) implements TransferableChannel {
 
     private static final int MAX_TRANSFER = 1024 * 1024;
@@ -17,7 +17,9 @@ record WholeOutput(SocketChannel channel) implements TransferableChannel {
         return false;
     }
 
-    /** On a full socket {@code transferTo} may send nothing and not wait: then an ordinary write of a little does the waiting. */
+    /**
+     * On a full socket {@code transferTo} may return 0 without blocking. A small ordinary write then blocks instead.
+     */
     @Override
     public long transferFrom(FileChannel file, long position, long count) throws IOException {
         long sent = file.transferTo(position, Math.min(count, MAX_TRANSFER), channel);

@@ -43,14 +43,14 @@ class AgreedImagesTest {
     void aNodeThatWasAwayKnowsWhichOfItsTopicsAreGone() {
         apply(created(SEEN), created(MISSED), created(KEPT), created(LATER));
         apply(new MetadataRecord.TopicDeleted(SEEN));
-        // The others' log does not reach back to what it has.
+        // The other nodes have compacted the entries that this node needs, so it installs a snapshot.
         AgreedImages others = new AgreedImages((_, _, _) -> { }, (_, _, _) -> { });
         index = 10;
         others.apply(index, MetadataBytes.of(0, List.of(created(KEPT), created(LATER))));
         images.restore(index, others.snapshot());
         Replayed replayed = images.endReplay();
         apply(new MetadataRecord.TopicDeleted(LATER));
-        assertThat(replayed.deleted()).as("what is deleted later is heard of by following").isEqualTo(Set.of(SEEN, MISSED));
+        assertThat(replayed.deleted()).as("later deletions are published as changes").isEqualTo(Set.of(SEEN, MISSED));
     }
 
     @Test

@@ -13,7 +13,7 @@ class ClocksTest {
         assertThat(Clocks.compare(HERE, HERE - 59_000, "b:9092")).isEmpty();
         assertThat(Clocks.compare(HERE, HERE + 59_000, "b:9092")).isEmpty();
         assertThat(Clocks.compare(HERE, HERE - 7_200_000, "b:9092"))
-                .hasValue("the clock of this machine is 7200 s ahead of that of b:9092; set both by a time server");
+                .hasValue("the clock of this machine is 7200 s ahead of that of b:9092; synchronize both with a time server (NTP)");
         assertThat(Clocks.compare(HERE, HERE + 61_000, "b:9092")).hasValueSatisfying(told -> assertThat(told).contains("61 s behind"));
     }
 }

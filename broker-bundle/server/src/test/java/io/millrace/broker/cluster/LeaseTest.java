@@ -31,6 +31,6 @@ class LeaseTest {
 
         whileItBeats = () -> { };
         lease.renew();
-        assertThat(changes).as("while it lasts").isEqualTo(2);
+        assertThat(changes).as("no notification while the lease stays valid").isEqualTo(2);
     }
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes with one partition, which node 1 leads; two must be in sync. */
+/** Three nodes and one partition, with node 1 as the leader and a minimum ISR of 2. */
 class ControllerTest {
 
     private static final Uuid TOPIC = new Uuid(1, 1);
@@ -92,7 +92,7 @@ class ControllerTest {
     void aSilentNodeIsFencedThoughAnotherChangeCameBeforeTheFirstTry() {
         beat(2, 60);
         beat(3, 60);
-        assertThat(controller.onTime(100).records()).as("which are refused").isNotEmpty();
+        assertThat(controller.onTime(100).records()).as("records that are never committed").isNotEmpty();
         commit(controller.alter(wish(0, 1, 2)));
 
         commit(controller.onTime(100));
@@ -117,7 +117,7 @@ class ControllerTest {
         assertThat(image.nodes().live()).containsExactly(2, 3);
     }
 
-    /** It may have missed that others lead by now what it led. */
+    /** The node may have missed that its partitions have new leaders. */
     @Test
     void aFencedNodeComesBackWhenItKnowsThatItWasFenced() {
         long before = index;
@@ -126,7 +126,7 @@ class ControllerTest {
         assertThat(image.nodes().isLive(1)).isFalse();
         beat(1, 20);
         assertThat(image.nodes().isLive(1)).isTrue();
-        assertThat(state().leader()).as("which lost nothing by that").isEqualTo(2);
+        assertThat(state().leader()).as("unfencing does not change the leader").isEqualTo(2);
     }
 
     /** KIP-966. */
@@ -154,7 +154,7 @@ class ControllerTest {
         assertThat(state().hasLeader()).isFalse();
         assertThat(state().elr()).containsExactly(1);
         commit(Decision.done(UncleanElection.of(image, image.topic(TOPIC).orElseThrow(), 0, Map.of())));
-        assertThat(state().leader()).as("somebody wished it").isEqualTo(2);
+        assertThat(state().leader()).as("after an unclean leader election").isEqualTo(2);
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What operators change, on four nodes, and what must hold for the ISR and ELR afterwards. */
+/** Tests that the ISR and ELR stay correct after an operator's changes, on four nodes. */
 class ReplicaChangesTest {
 
     private static final Uuid TOPIC = new Uuid(1, 1);

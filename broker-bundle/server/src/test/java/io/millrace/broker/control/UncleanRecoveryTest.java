@@ -18,7 +18,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Who may lead after restarts. The partition is on nodes 1, 2 and 3, with a minimum ISR of 2. */
+/** Tests which replica may lead after restarts. The partition is on nodes 1, 2 and 3, with a minimum ISR of 2. */
 class UncleanRecoveryTest {
 
     private static final Uuid TOPIC = new Uuid(1, 1);
@@ -121,7 +121,7 @@ class UncleanRecoveryTest {
         start(registration(3, Kept.DURABLE));
         assertThat(state().hasLeader()).isFalse();
         assertThat(recovered(Map.of(1, log(50), 3, log(100)))).isEqualTo(3);
-        assertThat(recovered(Map.of(1, log(100), 3, log(100)))).as("the preferred one").isEqualTo(1);
+        assertThat(recovered(Map.of(1, log(100), 3, log(100)))).as("the preferred replica wins a tie").isEqualTo(1);
     }
 
     @Test

@@ -49,7 +49,7 @@ class ClusterImageTest {
         assertThat(image.isLive(5)).isTrue();
     }
 
-    /** So that the release before can be started again. */
+    /** This allows a rollback to the previous release. */
     @Test
     void aNodeThatIsAloneWritesNothingThatTheFirstReleaseDidNotKnow() throws IOException {
         Set<Integer> known = Set.of(1, 2, 3, 4, 5, 6, 20, 30);

@@ -5,7 +5,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Records as another node gets them. */
+/** Copies a record through its encoding, as another node would receive it. */
 public final class Encoded {
 
     private Encoded() {

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A record is written in one leadership, and asked after when the node has followed and leads again. */
+/**
+ * A record is written in one leader epoch, and its durability is awaited after the node has followed and leads again.
+ */
 @Timeout(30)
 class LedPartitionTest {
 

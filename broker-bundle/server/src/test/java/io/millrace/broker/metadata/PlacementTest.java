@@ -61,7 +61,8 @@ class PlacementTest {
                 }
             }
             assertThat(spread(preferred, count)).as("seed %d: %s", seed, preferred).isLessThanOrEqualTo(1);
-            // Leaders are placed first, whatever else a node has: so each topic may leave a node one replica ahead.
+            // Leaders are placed first, regardless of a node's other replicas, so each topic may put a node one replica
+            // ahead.
             assertThat(spread(replicas, count)).as("seed %d: %s", seed, replicas).isLessThanOrEqualTo(TOPICS);
         }
     }

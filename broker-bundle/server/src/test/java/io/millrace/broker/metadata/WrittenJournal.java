@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A metadata journal as a node finds it when it starts. */
+/** Writes a metadata journal for a node to find at startup. */
 public final class WrittenJournal {
 
     private WrittenJournal() {

@@ -20,7 +20,7 @@ class ProtocolVersionsTest {
 
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress("127.0.0.1", 0);
     private static final Hello HELLO = new Hello(Hello.Purpose.CALLS, "c", 2, 7);
-    /** That hello as releases without negotiation send it. */
+    /** The same hello as sent by releases without negotiation. */
     private static final String FIRST_HELLO = "4d52504e" + "0001" + "00" + "000163" + "00000002" + "0000000000000007";
 
     private static final class TellsVersion implements PeerServer.Host {
@@ -47,7 +47,7 @@ class ProtocolVersionsTest {
                 PeerStream stream = PeerStream.connect(server.address(), Recognition.NONE)) {
             server.accept(new TellsVersion(), Recognition.NONE);
             stream.write(bytes(FIRST_HELLO + range));
-            assertThat(stream.read().getShort()).as("length of the refusal").isZero();
+            assertThat(stream.read().getShort()).as("length of the rejection reason").isZero();
             assertThat(stream.read().getShort()).isEqualTo(expected);
         }
     }

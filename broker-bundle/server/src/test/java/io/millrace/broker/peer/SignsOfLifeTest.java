@@ -15,12 +15,12 @@ class SignsOfLifeTest {
 
     private static final Hello HELLO = new Hello(Hello.Purpose.CALLS, "", 2, -1);
 
-    /** Says nothing by itself. */
+    /** Never sends anything. */
     private static final class Silent implements PeerServer.Host {
 
         @Override
         public void check(Hello hello) {
-            // Anybody may come.
+            // Accept every connection.
         }
 
         @Override
@@ -38,9 +38,9 @@ class SignsOfLifeTest {
                     : CompletableFuture.failedFuture(new TimeoutException()));
             try (PeerStream stream = PeerServer.call(server.address(), HELLO, Recognition.NONE)) {
                 signs.watch(stream);
-                // Blocks until then.
+                // Blocks until the keep-alive closes the connection.
                 assertThatThrownBy(stream::read).isInstanceOf(IOException.class);
-                assertThat(asked).as("questions, of which two were answered").hasValueGreaterThan(3);
+                assertThat(asked).as("probes, of which two got a response").hasValueGreaterThan(3);
             }
         }
     }
@@ -55,7 +55,7 @@ class SignsOfLifeTest {
                 if (asked.incrementAndGet() > 4) {
                     often.complete(null);
                 }
-                return CompletableFuture.<ByteBuffer>failedFuture(new RefusedException("the call is unknown here")).whenComplete((_, _) -> { });
+                return CompletableFuture.<ByteBuffer>failedFuture(new RefusedException("unknown request type")).whenComplete((_, _) -> { });
             });
             try (PeerStream stream = PeerServer.call(server.address(), HELLO, Recognition.NONE)) {
                 signs.watch(stream);
