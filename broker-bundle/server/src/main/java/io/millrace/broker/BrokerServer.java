@@ -8,10 +8,10 @@ import io.millrace.api.log.LocalLogs;
 import io.millrace.api.metrics.MeterSource;
 import io.millrace.broker.cluster.Cluster;
 import io.millrace.broker.cluster.Exclusion;
-import io.millrace.broker.cluster.Joining;
-import io.millrace.broker.cluster.Membership;
+import io.millrace.broker.cluster.ClusterJoin;
+import io.millrace.broker.cluster.MembershipMarker;
 import io.millrace.broker.cluster.NodeClients;
-import io.millrace.broker.cluster.Place;
+import io.millrace.broker.cluster.NodeIdentity;
 import io.millrace.broker.cluster.Rejoin;
 import io.millrace.broker.cluster.StorageEvidence;
 import io.millrace.broker.config.NodeSettings;
@@ -36,11 +36,11 @@ import io.millrace.broker.monitor.LogHealth;
 import io.millrace.broker.monitor.ReplicationHealth;
 import io.millrace.broker.network.Listener;
 import io.millrace.broker.network.NetworkMemory;
-import io.millrace.broker.peer.ClosedToNodes;
-import io.millrace.broker.peer.KafkaCall;
+import io.millrace.broker.peer.RejectingHost;
+import io.millrace.broker.peer.KafkaConnection;
 import io.millrace.broker.peer.PeerServer;
-import io.millrace.broker.peer.Signpost;
-import io.millrace.broker.peer.Visit;
+import io.millrace.broker.peer.StartupRedirector;
+import io.millrace.broker.peer.KafkaPreamble;
 import io.millrace.broker.quota.Quotas;
 import io.millrace.broker.replica.StaticThrottleRates;
 import io.millrace.broker.request.Brokers;
@@ -125,7 +125,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             AtomicReference<ClusterMetadata> known = new AtomicReference<>();
             Security security = new Security(config, clients, () -> known.get().image());
             checkAlone(security, config.join().map(join -> "cluster.join=" + join));
-            AtomicReference<Joining> joining = new AtomicReference<>();
+            AtomicReference<ClusterJoin> joining = new AtomicReference<>();
             DataFolder folder = opened(parts, DataFolder.open(config.data(), config.givenNodeId(), () -> identity(config, security, clients.getFirst(), joining)));
             Exclusion.requireNone(config.data());
             NetworkMemory memory = config.memory();
@@ -148,14 +148,14 @@ public final class BrokerServer implements Broker, AutoCloseable {
             HostPort told = BrokerConfig.advertised(clients.getFirst(), listener.address());
             Node self = new Node(folder.nodeId(), told.host(), told.port());
             checkAlone(security, Optional.ofNullable(last).map(_ -> "data folder " + config.data().toAbsolutePath() + " is of a node of several"));
-            PeerServer peers = opened(parts, PeerServer.bind(config.listenForNodes(listener.address(), last, security.nodes().isClosed())));
+            PeerServer peers = opened(parts, PeerServer.bind(config.listenForNodes(listener.address(), last, security.nodes().isSecured())));
             HostPort toNodes = config.toldToNodes(peers.address(), told);
-            Place place = new Place(folder.clusterId(), self.id(), folder.quorum(), addresses(clients, outer), toNodes.toString(), dirs.registry()::ids,
+            NodeIdentity place = new NodeIdentity(folder.clusterId(), self.id(), folder.quorum(), addresses(clients, outer), toNodes.toString(), dirs.registry()::ids,
                     storage, security.nodes());
             ClusterMetadata metadata;
             Cluster cluster;
             if (rejoins) {
-                joining.set(Rejoin.ask(folder.quorum(), folder.clusterId(), config.join(), security.nodes()));
+                joining.set(Rejoin.request(folder.quorum(), folder.clusterId(), config.join(), security.nodes()));
             }
             if (joining.get() != null) {
                 joining.get().lineage().write(config.data());
@@ -163,21 +163,21 @@ public final class BrokerServer implements Broker, AutoCloseable {
             checkJoin(config, folder, joining.get() != null || last != null);
             if (joining.get() != null || last != null) {
                 metadata = opened(parts, ClusterMetadata.ofSeveral(folder.clusterId(), self, store, settings));
-                cluster = opened(parts, Cluster.ofSeveral(place, metadata));
+                cluster = opened(parts, Cluster.clustered(place, metadata));
                 if (last == null) {
                     ClusterMetadata.refuseFormerReleases(folder.metadataJournal());
                 }
                 peers.accept(cluster, security.nodes());
                 if (joining.get() == null && !cluster.knowsMembers()) {
                     // The first attempt was refused, or interrupted.
-                    config.join().ifPresent(join -> joining.set(Joining.ask(join, security.nodes())));
+                    config.join().ifPresent(join -> joining.set(ClusterJoin.request(join, security.nodes())));
                 }
-                try (Signpost _ = new Signpost(listener::poll, security.entrance(clients.getFirst(), cluster::door).tls(), place.peers(), () -> cluster.missingMajority().isPresent())) {
-                    cluster.enter(joining.get() == null ? List.of() : joining.get().seeds(), config.join());
+                try (StartupRedirector _ = new StartupRedirector(listener::poll, security.entrance(clients.getFirst(), cluster::joinAddress).tls(), place.peerAddress(), () -> cluster.missingMajority().isPresent())) {
+                    cluster.register(joining.get() == null ? List.of() : joining.get().seeds(), config.join());
                 }
             } else {
                 metadata = opened(parts, ClusterMetadata.open(folder.clusterId(), self, folder.metadataJournal(), store, settings));
-                cluster = opened(parts, Cluster.alone(place, metadata));
+                cluster = opened(parts, Cluster.standalone(place, metadata));
             }
             known.set(metadata);
             metadata.follow(now -> store.producerExpiration(now.number("producer.id.expiration.ms")));
@@ -188,9 +188,9 @@ public final class BrokerServer implements Broker, AutoCloseable {
             }
             SharedCluster shared = opened(parts, new SharedCluster(metadata, cluster::mayLead));
             metadata.leadWhile(cluster::mayLead);
-            cluster.onLease(shared::changed);
-            cluster.atFounding(shared::kept);
-            Brokers others = new NodeClients(metadata, security.nodes().isClosed() ? node -> KafkaCall.over(cluster.visit(node.id(), Visit.OWN)) : NodeClients::asClient);
+            cluster.onLeaseChange(shared::changed);
+            cluster.onBootstrap(shared::kept);
+            Brokers others = new NodeClients(metadata, security.nodes().isSecured() ? node -> KafkaConnection.over(cluster.connectKafka(node.id(), KafkaPreamble.NODE)) : NodeClients::connectPlaintext);
             Coordinators coordinators = opened(parts, Coordinators.start(metadata, others, clock, CoordinatorSettings.of(config.values())));
             InProcessMembers members = opened(parts, new InProcessMembers(metadata, coordinators));
             opened(parts, StaticThrottleRates.publish(metadata));
@@ -199,15 +199,15 @@ public final class BrokerServer implements Broker, AutoCloseable {
             Handlers handlers = Handlers.of(metadata, config.cameOut(clients.getFirst(), listener.address(), ListenerFacts.of(clients, outer, security), toNodes,
                     self.id(), dirs), coordinators.transactions(),
                     Stream.concat(coordinators.handlers().stream(), Stream.of(new DescribeQuorum(self.id(), cluster::quorum, others),
-                            new UnregisterBroker(metadata, cluster::forget, cluster::missingMajority))).toList(), security.authorizer());
+                            new UnregisterBroker(metadata, cluster::removeFromQuorum, cluster::missingMajority))).toList(), security.authorizer());
             Quotas quotas = new Quotas(() -> metadata.image().quotas(), config.quotaWindows());
             for (int i = 0; i < clients.size(); i++) {
                 HostPort toThese = BrokerConfig.advertised(clients.get(i), outer.get(i).address());
-                outer.get(i).accept(Endpoint.advertised(clients.get(i).name(), new Node(self.id(), toThese.host(), toThese.port())), security.entrance(clients.get(i), cluster::door),
+                outer.get(i).accept(Endpoint.advertised(clients.get(i).name(), new Node(self.id(), toThese.host(), toThese.port())), security.entrance(clients.get(i), cluster::joinAddress),
                         handlers, quotas);
             }
             Node here = new Node(self.id(), internal.address().getAddress().getHostAddress(), internal.address().getPort());
-            internal.accept(Endpoint.internal(here, security.nodes().isClosed() ? id -> Optional.of(new Node(id, here.host(), cluster.visits().port(id))) : null),
+            internal.accept(Endpoint.internal(here, security.nodes().isSecured() ? id -> Optional.of(new Node(id, here.host(), cluster.interBroker().port(id))) : null),
                     security.entranceOfProcess(), handlers, quotas);
             cluster.enableInterBroker(() -> new Visitors(cluster, self.id(), internal, security.platform(), security.callers()));
             LocalWriters writers = opened(parts, new LocalWriters(metadata, internal.endpoint(), handlers, quotas, security.callers(), others,
@@ -218,7 +218,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     : null;
             metadata.follow(new CleanerSettings(Optional.ofNullable(cleaner)));
             if (last == null && joining.get() == null) {
-                peers.accept(security.isClosed() && !security.nodes().isClosed() ? new ClosedToNodes() : cluster, security.nodes());
+                peers.accept(security.isClosed() && !security.nodes().isSecured() ? new RejectingHost() : cluster, security.nodes());
             }
             LOG.info("node {} of cluster {} listens on {}; {} topics, ready after {} ms", self.id(), metadata.clusterId(),
                     outer.stream().map(one -> one.endpoint().listener() + "://" + text(one.endpoint().node())).collect(Collectors.joining(", ")),
@@ -236,7 +236,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
 
     /** @param others what says that there are some */
     private static void checkAlone(Security security, Optional<String> others) {
-        if (security.isClosed() && !security.nodes().isClosed() && others.isPresent()) {
+        if (security.isClosed() && !security.nodes().isSecured() && others.isPresent()) {
             throw new IllegalStateException(others.get() + ": clients have to log in here, and this node has no certificate by which other nodes could know it;"
                     + " have one made with 'millrace secure --node HOST --out DIR' where the cluster was secured, or set ssl.certificate and ssl.key");
         }
@@ -252,7 +252,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
 
     private static void checkJoin(BrokerConfig config, DataFolder folder, boolean several) {
         if (!several) {
-            Membership.requireNone(folder.quorum(), folder.clusterId());
+            MembershipMarker.requireNone(folder.quorum(), folder.clusterId());
         }
         if (!several && folder.isJoined()) {
             throw new IllegalStateException("data folder " + config.data().toAbsolutePath() + " was to join cluster " + folder.clusterId()
@@ -265,12 +265,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
     }
 
     /** Of a node whose data folder is new. */
-    private static DataFolder.Identity identity(BrokerConfig config, Security security, ClientListener first, AtomicReference<Joining> joining) {
+    private static DataFolder.Identity identity(BrokerConfig config, Security security, ClientListener first, AtomicReference<ClusterJoin> joining) {
         if (config.join().isEmpty()) {
             return new DataFolder.Identity(Uuid.randomUuid().toString(), config.nodeId(), false);
         }
         security.checkName(config.hostToNodes(first));
-        Joining asked = Joining.ask(config.join().get(), security.nodes());
+        ClusterJoin asked = ClusterJoin.request(config.join().get(), security.nodes());
         joining.set(asked);
         return new DataFolder.Identity(asked.lineage().clusterId(), config.givenNodeId().orElse(asked.node()), true);
     }
@@ -359,7 +359,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
     /** Accepts nothing more, answers what is under way, and leaves the logs as a clean stop does. */
     @Override
     public void close() {
-        cluster.leave();
+        cluster.controlledShutdown();
         listeners.forEach(Listener::stopAccepting);
         handlers.stopWaiting();
         if (!awaitDrained()) {

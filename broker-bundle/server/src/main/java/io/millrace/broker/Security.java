@@ -15,7 +15,7 @@ import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.network.Entrance;
 import io.millrace.broker.network.Entrance.Callers;
 import io.millrace.broker.peer.NodeCertificates;
-import io.millrace.broker.peer.Recognition;
+import io.millrace.broker.peer.PeerAuthenticator;
 import io.millrace.broker.tls.FollowingContext;
 import io.millrace.broker.tls.TlsFiles;
 import io.millrace.broker.tls.TlsServer;
@@ -58,7 +58,7 @@ final class Security {
     private final BrokerConfig config;
     private final Map<ClientListener, TlsServer> tls = new LinkedHashMap<>();
     private final Optional<Authorizer> authorizer;
-    private final Recognition nodes;
+    private final PeerAuthenticator nodes;
     private final Users users;
     /** Null if the node is unsecured. */
     private final PlatformLogins platform;
@@ -81,7 +81,7 @@ final class Security {
         this.users = isClosed ? new Users(image) : null;
         this.delegated = new TokenLogins(config.delegationTokens(), image, InstantSource.system());
         this.nodes = isClosed && hasCertificate() ? new NodeCertificates(() -> new TlsServer(new TlsFiles(settingsOfNodes()), ""),
-                List.of(config.get("cluster.ssl.names").strip().split("\\s*,\\s*")), config.getBoolean("cluster.ssl.required")) : Recognition.NONE;
+                List.of(config.get("cluster.ssl.names").strip().split("\\s*,\\s*")), config.getBoolean("cluster.ssl.required")) : PeerAuthenticator.NONE;
         listeners.stream().filter(ClientListener::isEncrypted).forEach(listener -> tls.put(listener, encrypted(listener)));
         boolean hasTokens = listeners.stream().filter(ClientListener::hasLogins).flatMap(listener -> mechanisms(listener).stream()).toList().contains(Tokens.MECHANISM);
         this.tokens = hasTokens ? new Tokens(config.values().entrySet().stream().filter(setting -> setting.getKey().startsWith(OF_TOKENS))
@@ -171,7 +171,7 @@ final class Security {
     }
 
     /** Returns how nodes authenticate each other. They do not if the node is unsecured or has no certificate. */
-    Recognition nodes() {
+    PeerAuthenticator nodes() {
         return nodes;
     }
 
@@ -182,7 +182,7 @@ final class Security {
 
     /** @throws IllegalStateException if this node's certificate is not valid for the host name */
     void checkName(String host) {
-        if (nodes instanceof NodeCertificates certificates && !certificates.isFor(host)) {
+        if (nodes instanceof NodeCertificates certificates && !certificates.isValidFor(host)) {
             throw new IllegalStateException("this node is advertised to other nodes as " + host + ", but its certificate is for " + certificates.hosts()
                     + "; create one for that name with 'millrace secure --node " + host + " --out DIR', or set advertised.listen to a name in the certificate");
         }
@@ -220,7 +220,7 @@ final class Security {
         long lifetime = Long.parseLong(listener.setting(config, "connections.max.reauth.ms"));
         return new Entrance(tls.get(listener), !listener.hasLogins() ? null
                 : new UserLogins(users, mechanisms(listener), lifetime > 0 ? Optional.of(lifetime) : Optional.empty(), tokens, delegated), callers(),
-                nodes.isClosed() ? door : null);
+                nodes.isSecured() ? door : null);
     }
 
     /** Returns the security of the listener for in-process clients. */

@@ -3,18 +3,18 @@ package io.millrace.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.cluster.Joining;
+import io.millrace.broker.cluster.ClusterJoin;
 import io.millrace.broker.peer.Call;
-import io.millrace.broker.peer.ElsewhereException;
+import io.millrace.broker.peer.PeerRedirectException;
 import io.millrace.broker.peer.Hello;
-import io.millrace.broker.peer.KafkaCall;
+import io.millrace.broker.peer.KafkaConnection;
 import io.millrace.broker.peer.NodeCertificates;
 import io.millrace.broker.peer.PeerLinks;
 import io.millrace.broker.peer.PeerServer;
 import io.millrace.broker.peer.PeerStream;
-import io.millrace.broker.peer.Recognition;
-import io.millrace.broker.peer.RefusedException;
-import io.millrace.broker.peer.Visit;
+import io.millrace.broker.peer.PeerAuthenticator;
+import io.millrace.broker.peer.PeerRejectedException;
+import io.millrace.broker.peer.KafkaPreamble;
 import io.millrace.broker.tls.TlsChannel;
 import io.millrace.broker.tls.TlsFiles;
 import io.millrace.broker.tls.TlsServer;
@@ -57,9 +57,9 @@ class NodesOnlyTest {
     @TempDir
     private static Path directory;
     private static BrokerServer broker;
-    private static Recognition member;
+    private static PeerAuthenticator member;
     private static String peers;
-    private static final Map<String, Recognition> NON_MEMBERS = new LinkedHashMap<>();
+    private static final Map<String, PeerAuthenticator> NON_MEMBERS = new LinkedHashMap<>();
 
     /** A caller and its request: a kind of connection, or one of the peer calls. */
     record Row(String caller, Hello.Purpose purpose, Call call) {
@@ -73,14 +73,14 @@ class NodesOnlyTest {
         settings.putAll(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "super.users", "User:root"));
         broker = BrokerServer.start(BrokerConfig.with(directory.resolve("data"), settings));
         member = with(node, node);
-        NON_MEMBERS.put("a caller without TLS", Recognition.NONE);
+        NON_MEMBERS.put("a caller without TLS", PeerAuthenticator.NONE);
         NON_MEMBERS.put("a caller without a certificate", new WithoutCertificate());
         NON_MEMBERS.put("a client with a certificate", with(ca.sign("shop", "shop"), node));
         NON_MEMBERS.put("a node with an expired certificate", with(ca.sign("old", NODE, "-startdate", "-10d", "-validity", "5"), node));
         NON_MEMBERS.put("a node of another CA", with(new TestCertificateAuthority(directory.resolve("theirs")).sign("node", NODE), node));
-        try (PeerStream client = PeerServer.call(PeerLinks.parse(broker.advertised()), hello(Hello.Purpose.CALLS), member)) {
+        try (PeerStream client = PeerServer.connect(PeerLinks.parse(broker.advertised()), hello(Hello.Purpose.CALLS), member)) {
             throw new AssertionError("a client listener accepted a peer connection: " + client);
-        } catch (ElsewhereException redirect) {
+        } catch (PeerRedirectException redirect) {
             peers = redirect.address();
         }
     }
@@ -90,7 +90,7 @@ class NodesOnlyTest {
         broker.close();
     }
 
-    private static Recognition with(Map<String, String> keys, Map<String, String> trusted) {
+    private static PeerAuthenticator with(Map<String, String> keys, Map<String, String> trusted) {
         Map<String, String> settings = new HashMap<>(keys);
         settings.put("ssl.ca", trusted.get("ssl.certificate"));
         return new NodeCertificates(() -> new TlsServer(new TlsFiles(settings), ""), List.of("*"), true);
@@ -108,12 +108,12 @@ class NodesOnlyTest {
     @ParameterizedTest
     @MethodSource("everythingThatNodesAskFor")
     void peerRequestsFromNonMembersAreRejected(Row row) {
-        Recognition nonMember = NON_MEMBERS.get(row.caller);
+        PeerAuthenticator nonMember = NON_MEMBERS.get(row.caller);
         if (row.call == null) {
-            assertThatThrownBy(() -> PeerServer.call(PeerLinks.parse(peers), hello(row.purpose), nonMember)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> PeerServer.connect(PeerLinks.parse(peers), hello(row.purpose), nonMember)).isInstanceOf(IOException.class);
         } else {
             try (PeerLinks links = new PeerLinks(() -> hello(row.purpose), nonMember)) {
-                assertThatThrownBy(() -> links.ask(peers, row.call, new byte[64], 10_000).get()).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(IOException.class);
+                assertThatThrownBy(() -> links.request(peers, row.call, new byte[64], 10_000).get()).isInstanceOf(ExecutionException.class).hasCauseInstanceOf(IOException.class);
             }
         }
         assertThat(broker.shared().isShared()).as("whether it accepted a caller as a node").isFalse();
@@ -125,12 +125,12 @@ class NodesOnlyTest {
         Map<String, String> settings = new HashMap<>(Map.of("listeners", "SASL_SSL://127.0.0.1:0", "ssl.certificate", directory.resolve("ours/node.crt").toString(), "ssl.key",
                 directory.resolve("ours/node.key").toString()));
         try (BrokerServer first = BrokerServer.start(BrokerConfig.with(directory.resolve("first"), settings))) {
-            Joining joining = Joining.ask(first.advertised(), member);
+            ClusterJoin joining = ClusterJoin.request(first.advertised(), member);
             assertThat(joining.lineage().clusterId()).isEqualTo(first.clusterId());
             assertThat(first.shared().isShared()).isTrue();
-            PeerStream stream = PeerServer.call(PeerLinks.parse(joining.seeds().getFirst()), hello(Hello.Purpose.KAFKA), member);
-            stream.write(Visit.OWN.bytes());
-            try (KafkaCall call = KafkaCall.over(stream)) {
+            PeerStream stream = PeerServer.connect(PeerLinks.parse(joining.seeds().getFirst()), hello(Hello.Purpose.KAFKA), member);
+            stream.write(KafkaPreamble.NODE.bytes());
+            try (KafkaConnection call = KafkaConnection.over(stream)) {
                 WriteTxnMarkersResponse response = (WriteTxnMarkersResponse) call.send(new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData())
                         .build(ApiKeys.WRITE_TXN_MARKERS.latestVersion()), Duration.ofSeconds(10));
                 assertThat(response.data().markers()).as("a request that needs a node's permissions").isEmpty();
@@ -140,20 +140,20 @@ class NodesOnlyTest {
 
     @Test
     void aRejectedNodeGetsAnErrorWithTheFix() {
-        assertThatThrownBy(() -> Joining.ask(broker.advertised(), NON_MEMBERS.get("a node with an expired certificate"))).hasMessageContaining("this node's certificate has expired")
+        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), NON_MEMBERS.get("a node with an expired certificate"))).hasMessageContaining("this node's certificate has expired")
                 .hasMessageContaining("millrace secure --node");
         Map<String, String> theirs = Map.of("ssl.certificate", directory.resolve("theirs/node.crt").toString(), "ssl.key", directory.resolve("theirs/node.key").toString());
-        assertThatThrownBy(() -> Joining.ask(broker.advertised(), with(theirs, theirs))).hasMessageContaining("is of another authority than this node's")
-                .hasMessageContaining("millrace secure --node").hasCauseInstanceOf(RefusedException.class);
-        assertThatThrownBy(() -> Joining.ask(broker.advertised(), Recognition.NONE)).hasMessageContaining("its clients log in over TLS")
+        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), with(theirs, theirs))).hasMessageContaining("is of another authority than this node's")
+                .hasMessageContaining("millrace secure --node").hasCauseInstanceOf(PeerRejectedException.class);
+        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), PeerAuthenticator.NONE)).hasMessageContaining("its clients log in over TLS")
                 .hasMessageContaining("millrace secure --node");
     }
 
     /** Uses TLS, trusts every server, and sends no certificate. */
-    private static final class WithoutCertificate implements Recognition {
+    private static final class WithoutCertificate implements PeerAuthenticator {
 
         @Override
-        public TlsChannel calling(SocketChannel channel, InetSocketAddress other) throws IOException {
+        public TlsChannel authenticateOutgoing(SocketChannel channel, InetSocketAddress other) throws IOException {
             TlsChannel encrypted = new TlsChannel(channel, () -> engine(other));
             encrypted.handshake();
             return encrypted;
@@ -187,7 +187,7 @@ class NodesOnlyTest {
         }
 
         @Override
-        public TlsChannel called(SocketChannel channel, ByteBuffer begun) {
+        public TlsChannel authenticateIncoming(SocketChannel channel, ByteBuffer begun) {
             throw new UnsupportedOperationException();
         }
     }

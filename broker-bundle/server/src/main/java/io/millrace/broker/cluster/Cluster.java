@@ -2,20 +2,20 @@ package io.millrace.broker.cluster;
 
 import io.millrace.api.health.HealthCheck.Finding;
 import io.millrace.api.health.HealthCheck.State;
-import io.millrace.broker.cluster.AgreedImages.Replayed;
+import io.millrace.broker.cluster.ReplicatedMetadata.Replayed;
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.Registration;
 import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.metadata.MetadataBytes;
+import io.millrace.broker.metadata.MetadataCodec;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.peer.Call;
-import io.millrace.broker.peer.CallHost;
+import io.millrace.broker.peer.CallServer;
 import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerServer;
 import io.millrace.broker.peer.PeerStream;
-import io.millrace.broker.peer.RefusedException;
-import io.millrace.broker.peer.Visit;
+import io.millrace.broker.peer.PeerRejectedException;
+import io.millrace.broker.peer.KafkaPreamble;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.Quorum;
 import java.io.IOException;
@@ -38,17 +38,17 @@ import org.slf4j.LoggerFactory;
  * This node's view of its cluster, and the entry point of the package. A standalone node only listens for the first
  * join request, which turns it into a cluster member while it keeps serving. Thread-safe.
  */
-public final class Cluster implements PeerServer.Host, CallHost.Service, AutoCloseable {
+public final class Cluster implements PeerServer.Host, CallServer.Service, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     /** Longer than an election or a voter change takes. */
     private static final long QUORUM_WAIT_MILLIS = 5_000;
 
     /** Serves Kafka protocol connections from other nodes. */
-    public interface Visits extends AutoCloseable {
+    public interface InterBrokerService extends AutoCloseable {
 
         /** Serves the connection until it closes. */
-        void serve(Hello from, Visit visit, PeerStream stream) throws IOException, InterruptedException;
+        void serve(Hello from, KafkaPreamble preamble, PeerStream stream) throws IOException, InterruptedException;
 
         /** Returns the local port at which clients in this process reach the given node. */
         int port(int node);
@@ -57,7 +57,7 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         void close();
     }
 
-    private final Place place;
+    private final NodeIdentity identity;
     private final ClusterMetadata metadata;
     private final Lineage lineage;
     private final Exclusion exclusion;
@@ -65,24 +65,24 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     private final Uuid incarnation = Uuid.randomUuid();
     private final List<Runnable> leaseListeners = new CopyOnWriteArrayList<>();
     /** Node ids reserved for nodes that are about to register. Guarded by the monitor. */
-    private final Set<Integer> promised = new HashSet<>();
-    private volatile Supplier<List<MetadataRecord>> kept = List::of;
+    private final Set<Integer> reservedIds = new HashSet<>();
+    private volatile Supplier<List<MetadataRecord>> bootstrapRecords = List::of;
     /** Both are null while the node is standalone. */
     private volatile Member member;
     private volatile ClusterNode node;
     /** Null until this node can serve inter-broker connections. */
-    private volatile Supplier<Visits> visiting;
-    private final Object firstVisit = new Object();
+    private volatile Supplier<InterBrokerService> interBrokerFactory;
+    private final Object interBrokerLock = new Object();
     /** Null until the first inter-broker connection. */
-    private volatile Visits visits;
+    private volatile InterBrokerService interBroker;
 
-    private Cluster(Place place, ClusterMetadata metadata) {
-        this.place = place;
+    private Cluster(NodeIdentity identity, ClusterMetadata metadata) {
+        this.identity = identity;
         this.metadata = metadata;
-        this.lineage = Lineage.read(place.quorum().getParent(), place.clusterId());
-        this.exclusion = new Exclusion(place.quorum().getParent());
-        this.discovery = new Discovery(place, lineage, exclusion, () -> node, () -> member == null ? new Member(place.node(), incarnation, place.peers(), false) : member);
-        exclusion.then(this::leaseChanged);
+        this.lineage = Lineage.read(identity.quorumDirectory().getParent(), identity.clusterId());
+        this.exclusion = new Exclusion(identity.quorumDirectory().getParent());
+        this.discovery = new Discovery(identity, lineage, exclusion, () -> node, () -> member == null ? new Member(identity.node(), incarnation, identity.peerAddress(), false) : member);
+        exclusion.onExcluded(this::leaseChanged);
     }
 
     /**
@@ -99,8 +99,8 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
      *
      * @param metadata the metadata as a standalone node opens it
      */
-    public static Cluster alone(Place place, ClusterMetadata metadata) {
-        return new Cluster(place, metadata);
+    public static Cluster standalone(NodeIdentity identity, ClusterMetadata metadata) {
+        return new Cluster(identity, metadata);
     }
 
     /**
@@ -109,14 +109,14 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
      *
      * @param metadata from {@link ClusterMetadata#ofSeveral}
      */
-    public static Cluster ofSeveral(Place place, ClusterMetadata metadata) {
-        Cluster cluster = new Cluster(place, metadata);
-        boolean isThere = Quorum.exists(place.quorum());
-        Member self = Quorum.self(place.quorum()).map(known -> new Member(place.node(), known.id(), place.peers(), known.isVoter()))
-                .orElseGet(() -> new Member(place.node(), Uuid.randomUuid(), place.peers(), false));
+    public static Cluster clustered(NodeIdentity identity, ClusterMetadata metadata) {
+        Cluster cluster = new Cluster(identity, metadata);
+        boolean hasLog = Quorum.exists(identity.quorumDirectory());
+        Member self = Quorum.self(identity.quorumDirectory()).map(current -> new Member(identity.node(), current.id(), identity.peerAddress(), current.isVoter()))
+                .orElseGet(() -> new Member(identity.node(), Uuid.randomUuid(), identity.peerAddress(), false));
         cluster.member = self;
-        cluster.node = new ClusterNode(place, cluster.lineage, metadata, cluster::leaseChanged,
-                (machine, link) -> isThere ? Quorum.open(place.quorum(), self, machine, link) : Quorum.join(place.quorum(), self, machine, link));
+        cluster.node = new ClusterNode(identity, cluster.lineage, metadata, cluster::leaseChanged,
+                (stateMachine, transport) -> hasLog ? Quorum.open(identity.quorumDirectory(), self, stateMachine, transport) : Quorum.join(identity.quorumDirectory(), self, stateMachine, transport));
         return cluster;
     }
 
@@ -127,24 +127,24 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
      * @param join the client address of a cluster node, in case the known addresses have changed
      * @throws IllegalStateException if the cluster rejects the node; the message names the fix
      */
-    public void enter(List<String> seeds, Optional<String> join) {
+    public void register(List<String> seeds, Optional<String> join) {
         try {
             discovery.start(join);
-            place.storage().registering(incarnation);
-            node.register(this::arrival, seeds, discovery::answering, exclusion);
-            place.storage().registered(incarnation);
-            node.controlling().registered();
-            Membership.record(place.quorum());
-            Rejoin.done(place.quorum());
+            identity.storage().registering(incarnation);
+            node.register(this::registrationRequest, seeds, discovery::reachable, exclusion);
+            identity.storage().registered(incarnation);
+            node.controller().onRegistered();
+            MembershipMarker.record(identity.quorumDirectory());
+            Rejoin.complete(identity.quorumDirectory());
             Replayed replayed = node.images().endReplay();
-            metadata.begin(node.shared(), replayed.agreed().image(), replayed.deleted());
-            node.images().follow(replayed.agreed());
-            node.lease().keep();
-        } catch (RefusedException refused) {
-            throw new IllegalStateException("the cluster rejected this node: " + refused.getMessage(), refused);
-        } catch (InterruptedException stopped) {
+            metadata.begin(node.shared(), replayed.current().image(), replayed.deleted());
+            node.images().startPublishing(replayed.current());
+            node.lease().startRenewing();
+        } catch (PeerRejectedException e) {
+            throw new IllegalStateException("the cluster rejected this node: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("startup was interrupted", stopped);
+            throw new IllegalStateException("startup was interrupted", e);
         }
     }
 
@@ -153,85 +153,85 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
         return !node.quorum().members().isEmpty();
     }
 
-    private Arrival arrival(long previousEpoch) {
-        return new Arrival(new Registration(place.node(), incarnation, place.clients(), null, place.logDirs().get(), Place.FEATURES, previousEpoch,
-                place.storage().kept(), place.storage().report()), member);
+    private RegistrationRequest registrationRequest(long previousEpoch) {
+        return new RegistrationRequest(new Registration(identity.node(), incarnation, identity.clientAddresses(), null, identity.logDirs().get(), NodeIdentity.FEATURES, previousEpoch,
+                identity.storage().logCondition(), identity.storage().report()), member);
     }
 
     /** Bootstraps the quorum when the first other node asks to join. Clients are served throughout. */
-    private synchronized ClusterNode found() {
+    private synchronized ClusterNode bootstrap() {
         if (node == null) {
-            Member self = new Member(place.node(), Uuid.randomUuid(), place.peers(), true);
-            place.storage().registering(incarnation);
+            Member self = new Member(identity.node(), Uuid.randomUuid(), identity.peerAddress(), true);
+            identity.storage().registering(incarnation);
             metadata.share(records -> {
-                ClusterNode founded = new ClusterNode(place, lineage, metadata, this::leaseChanged,
-                        (machine, link) -> Quorum.bootstrap(place.quorum(), self, MetadataBytes.of(0, records), machine, link));
-                founded.images().follow(founded.images().endReplay().agreed());
-                founded.lease().begin();
+                ClusterNode bootstrapped = new ClusterNode(identity, lineage, metadata, this::leaseChanged,
+                        (stateMachine, transport) -> Quorum.bootstrap(identity.quorumDirectory(), self, MetadataCodec.encode(0, records), stateMachine, transport));
+                bootstrapped.images().startPublishing(bootstrapped.images().endReplay().current());
+                bootstrapped.lease().grantInitial();
                 member = self;
-                node = founded;
-                return founded.shared();
-            }, new MetadataRecord.NodeRegistered(place.node(), 1, incarnation, place.clients(), null, place.logDirs().get(), Place.FEATURES),
-                    kept.get());
-            node.lease().keep();
-            place.storage().registered(incarnation);
-            node.controlling().registered();
-            Membership.record(place.quorum());
+                node = bootstrapped;
+                return bootstrapped.shared();
+            }, new MetadataRecord.NodeRegistered(identity.node(), 1, incarnation, identity.clientAddresses(), null, identity.logDirs().get(), NodeIdentity.FEATURES),
+                    bootstrapRecords.get());
+            node.lease().startRenewing();
+            identity.storage().registered(incarnation);
+            node.controller().onRegistered();
+            MembershipMarker.record(identity.quorumDirectory());
             discovery.start(Optional.empty());
-            LOG.info("this node is no longer standalone; other nodes can join cluster {}", place.clusterId());
+            LOG.info("this node is no longer standalone; other nodes can join cluster {}", identity.clusterId());
         }
         return node;
     }
 
     @Override
     public short oldestVersion() {
-        ClusterNode known = node;
-        return known == null ? 1 : known.oldestPeerVersion();
+        ClusterNode current = node;
+        return current == null ? 1 : current.oldestPeerVersion();
     }
 
     @Override
-    public void check(Hello hello) throws RefusedException {
+    public void check(Hello hello) throws PeerRejectedException {
         if (!hello.clusterId().isEmpty() && !hello.clusterId().equals(lineage.name())) {
-            throw new RefusedException("cluster id mismatch: the contacted node belongs to cluster " + lineage.name() + ", and node " + hello.node() + " to cluster " + hello.clusterId()
+            throw new PeerRejectedException("cluster id mismatch: the contacted node belongs to cluster " + lineage.name() + ", and node " + hello.node() + " to cluster " + hello.clusterId()
                     + "; see docs/cluster-recovery.md");
         }
         Optional<String> excluded = exclusion.reason();
         if (excluded.isPresent()) {
-            throw new RefusedException(excluded.get());
+            throw new PeerRejectedException(excluded.get());
         }
         if (hello.purpose() != Hello.Purpose.CALLS && node == null) {
-            throw new RefusedException("this node is standalone");
+            throw new PeerRejectedException("this node is standalone");
         }
-        if (hello.purpose() == Hello.Purpose.KAFKA && visiting == null) {
-            throw new RefusedException("this node is starting");
+        if (hello.purpose() == Hello.Purpose.KAFKA && interBrokerFactory == null) {
+            throw new PeerRejectedException("this node is starting");
         }
     }
 
     @Override
     public void serve(Hello hello, PeerStream stream) throws IOException, InterruptedException {
         if (hello.purpose() == Hello.Purpose.KAFKA) {
-            visits().serve(hello, Visit.read(stream.read()), stream);
+            interBroker().serve(hello, KafkaPreamble.read(stream.read()), stream);
             return;
         }
         if (hello.purpose() == Hello.Purpose.REPLICATION) {
-            node.feed(hello, stream);
+            node.replicateTo(hello, stream);
             return;
         }
         try {
-            CallHost.serve(hello, stream, this);
+            CallServer.serve(hello, stream, this);
         } finally {
-            ClusterNode known = node;
-            if (known != null) {
-                known.images().image().nodes().node(hello.node()).filter(caller -> !caller.fenced()).ifPresent(known.controlling()::lost);
+            ClusterNode current = node;
+            if (current != null) {
+                current.images().image().nodes().node(hello.node()).filter(caller -> !caller.fenced()).ifPresent(current.controller()::onDisconnect);
             }
         }
     }
 
     @Override
-    public void tell(Call call, ByteBuffer message) {
-        ClusterNode known = node;
-        if (call == Call.QUORUM && known != null) {
-            known.quorum().receive(bytes(message));
+    public void onMessage(Call call, ByteBuffer message) {
+        ClusterNode current = node;
+        if (call == Call.QUORUM && current != null) {
+            current.quorum().receive(bytes(message));
         }
     }
 
@@ -242,55 +242,55 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     }
 
     @Override
-    public byte[] answer(Hello from, Call call, ByteBuffer question) throws IOException, InterruptedException {
-        if (call == Call.INTRODUCE) {
-            ClusterNode known = found();
-            if (!await(() -> known.quorum().leader().isPresent())) {
-                throw new RefusedException("its metadata quorum has no leader: " + Majority.awaitedBy(known.quorum()));
+    public byte[] onRequest(Hello from, Call call, ByteBuffer request) throws IOException, InterruptedException {
+        if (call == Call.JOIN) {
+            ClusterNode current = bootstrap();
+            if (!await(() -> current.quorum().leader().isPresent())) {
+                throw new PeerRejectedException("its metadata quorum has no leader: " + QuorumDiagnosis.describe(current.quorum()));
             }
-            return introduce(known).bytes();
+            return joinInfo(current).bytes();
         }
-        if (call == Call.GREET) {
-            return discovery.answer(Greeting.read(question)).bytes();
+        if (call == Call.DISCOVER) {
+            return discovery.respond(DiscoveryMessage.read(request)).bytes();
         }
-        if (call == Call.ALIVE) {
+        if (call == Call.PING) {
             return new byte[0];
         }
-        ClusterNode known = node;
-        if (known == null) {
-            throw new RefusedException("this node is standalone");
+        ClusterNode current = node;
+        if (current == null) {
+            throw new PeerRejectedException("this node is standalone");
         }
         return switch (call) {
             case REGISTER -> {
-                Arrival arrival = Arrival.read(question);
-                yield ByteBuffer.allocate(2 * Long.BYTES).putLong(known.controlling().register(arrival.registration(), arrival.member()))
+                RegistrationRequest decoded = RegistrationRequest.read(request);
+                yield ByteBuffer.allocate(2 * Long.BYTES).putLong(current.controller().register(decoded.registration(), decoded.member()))
                         .putLong(System.currentTimeMillis()).array();
             }
-            case HEARTBEAT -> new byte[] {(byte) (known.controlling().heartbeat(new Heartbeat(from.node(), question.getLong(), question.getLong())) ? 1 : 0)};
-            case LEAVE -> {
-                known.controlling().leave(from.node(), question.getLong());
+            case HEARTBEAT -> new byte[] {(byte) (current.controller().heartbeat(new Heartbeat(from.node(), request.getLong(), request.getLong())) ? 1 : 0)};
+            case CONTROLLED_SHUTDOWN -> {
+                current.controller().controlledShutdown(from.node(), request.getLong());
                 yield new byte[0];
             }
-            case LEAD -> {
-                yield ByteBuffer.allocate(Integer.BYTES).putInt(visiting == null ? 0 : visits().port(question.getInt())).array();
+            case LOCAL_PORT -> {
+                yield ByteBuffer.allocate(Integer.BYTES).putInt(interBrokerFactory == null ? 0 : interBroker().port(request.getInt())).array();
             }
-            case LOG_INFO -> known.describeLogs(question);
-            case QUORUM, INTRODUCE, GREET, ALIVE -> throw new RefusedException(call + " is not a request with a response");
+            case LOG_INFO -> current.describeLogs(request);
+            case QUORUM, JOIN, DISCOVER, PING -> throw new PeerRejectedException(call + " is not a request with a response");
         };
     }
 
-    private synchronized Introduction introduce(ClusterNode known) {
+    private synchronized JoinInfo joinInfo(ClusterNode current) {
         int free = 1;
-        Set<Integer> taken = new HashSet<>(promised);
-        known.images().image().nodes().all().stream().map(NodeImage::id).forEach(taken::add);
-        known.quorum().members().stream().map(Member::node).forEach(taken::add);
+        Set<Integer> taken = new HashSet<>(reservedIds);
+        current.images().image().nodes().all().stream().map(NodeImage::id).forEach(taken::add);
+        current.quorum().members().stream().map(Member::node).forEach(taken::add);
         while (taken.contains(free)) {
             free++;
         }
-        promised.add(free);
-        Set<String> addresses = new LinkedHashSet<>(List.of(place.peers()));
-        known.quorum().members().stream().map(Member::address).forEach(addresses::add);
-        return new Introduction(lineage, free, List.copyOf(addresses), System.currentTimeMillis());
+        reservedIds.add(free);
+        Set<String> addresses = new LinkedHashSet<>(List.of(identity.peerAddress()));
+        current.quorum().members().stream().map(Member::address).forEach(addresses::add);
+        return new JoinInfo(lineage, free, List.copyOf(addresses), System.currentTimeMillis());
     }
 
     /**
@@ -298,44 +298,44 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
      *
      * @param factory called on the first connection
      */
-    public void enableInterBroker(Supplier<Visits> who) {
-        visiting = who;
+    public void enableInterBroker(Supplier<InterBrokerService> factory) {
+        interBrokerFactory = factory;
     }
 
     /** Must not be called before {@link #enableInterBroker}. */
-    public Visits visits() {
-        Visits known = visits;
-        if (known == null) {
-            synchronized (firstVisit) {
-                known = visits == null ? visiting.get() : visits;
-                visits = known;
+    public InterBrokerService interBroker() {
+        InterBrokerService current = interBroker;
+        if (current == null) {
+            synchronized (interBrokerLock) {
+                current = interBroker == null ? interBrokerFactory.get() : interBroker;
+                interBroker = current;
             }
         }
-        return known;
+        return current;
     }
 
     /** Opens a Kafka protocol connection to another node. */
-    public PeerStream visit(int other, Visit visit) throws IOException {
-        return shared().visit(other, visit);
+    public PeerStream connectKafka(int other, KafkaPreamble preamble) throws IOException {
+        return requireClusterNode().connectKafka(other, preamble);
     }
 
     /** Asks a node for the local port at which its in-process clients reach a third node; 0 if there is none. */
-    public int lead(int asked, int other) throws IOException, InterruptedException {
-        return shared().lead(asked, other);
+    public int localPort(int via, int other) throws IOException, InterruptedException {
+        return requireClusterNode().localPort(via, other);
     }
 
-    private ClusterNode shared() throws IOException {
-        ClusterNode known = node;
-        if (known == null) {
+    private ClusterNode requireClusterNode() throws IOException {
+        ClusterNode current = node;
+        if (current == null) {
             throw new IOException("this node is standalone");
         }
-        return known;
+        return current;
     }
 
     /** Returns the {@code host:port} that a joining node must contact. */
-    public String door() {
-        ClusterNode known = node;
-        return known == null ? place.peers() : known.door().orElse(place.peers());
+    public String joinAddress() {
+        ClusterNode current = node;
+        return current == null ? identity.peerAddress() : current.joinAddress().orElse(identity.peerAddress());
     }
 
     private void leaseChanged() {
@@ -343,19 +343,19 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     }
 
     /** @param records the records to include in the initial metadata when this node bootstraps a cluster */
-    public void atFounding(Supplier<List<MetadataRecord>> records) {
-        kept = records;
+    public void onBootstrap(Supplier<List<MetadataRecord>> records) {
+        bootstrapRecords = records;
     }
 
     /** Runs {@code changed} after {@link #mayLead} has changed. It must not block. */
-    public void onLease(Runnable changed) {
+    public void onLeaseChange(Runnable changed) {
         leaseListeners.add(changed);
     }
 
     /** Returns whether this node may lead partitions: it is standalone, or has a valid lease. */
     public boolean mayLead() {
-        ClusterNode known = node;
-        return exclusion.reason().isEmpty() && (known == null || known.lease().isValid());
+        ClusterNode current = node;
+        return exclusion.reason().isEmpty() && (current == null || current.lease().isValid());
     }
 
     /**
@@ -363,60 +363,60 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
      * partition.
      */
     public void onExclusion(Runnable stop) {
-        exclusion.then(stop);
+        exclusion.onExcluded(stop);
     }
 
     /**
      * Describes what the quorum is waiting for and how to fix it; empty if it has a leader or the node is standalone.
      */
     public Optional<String> missingMajority() {
-        return Optional.ofNullable(node).map(ClusterNode::quorum).filter(quorum -> quorum.leader().isEmpty()).map(Majority::awaitedBy);
+        return Optional.ofNullable(node).map(ClusterNode::quorum).filter(quorum -> quorum.leader().isEmpty()).map(QuorumDiagnosis::describe);
     }
 
     /** Returns why this node does not serve, if the cause is in the cluster. */
     public List<Finding> findings() {
-        return exclusion.reason().or(() -> Optional.ofNullable(node).flatMap(known -> known.quorum().failure())).map(why -> new Finding("cluster", "membership", State.FAILED, why))
-                .or(() -> missingMajority().filter(_ -> !mayLead()).map(why -> new Finding("cluster", "quorum", State.DEGRADED, "the metadata quorum has no leader: " + why)))
+        return exclusion.reason().or(() -> Optional.ofNullable(node).flatMap(current -> current.quorum().failure())).map(reason -> new Finding("cluster", "membership", State.FAILED, reason))
+                .or(() -> missingMajority().filter(_ -> !mayLead()).map(reason -> new Finding("cluster", "quorum", State.DEGRADED, "the metadata quorum has no leader: " + reason)))
                 .stream().toList();
     }
 
     /** Returns the status of the metadata quorum. A standalone node reports itself as the only voter. */
     public QuorumStatus quorum() {
-        ClusterNode known = node;
-        if (known == null) {
+        ClusterNode current = node;
+        if (current == null) {
             long now = System.currentTimeMillis();
-            return new QuorumStatus(place.node(), 1, 0, List.of(new QuorumStatus.Replica(place.node(), incarnation, "", true, 0, now, now)));
+            return new QuorumStatus(identity.node(), 1, 0, List.of(new QuorumStatus.Replica(identity.node(), incarnation, "", true, 0, now, now)));
         }
-        Quorum quorum = known.quorum();
+        Quorum quorum = current.quorum();
         return new QuorumStatus(quorum.leader().orElse(-1), quorum.term(), quorum.appliedIndex(), quorum.progress().stream()
-                .map(one -> new QuorumStatus.Replica(one.member().node(), one.member().id(), one.member().address(), one.member().isVoter(), one.lastIndex(), one.lastContact(),
-                        one.lastCaughtUp())).toList());
+                .map(status -> new QuorumStatus.Replica(status.member().node(), status.member().id(), status.member().address(), status.member().isVoter(), status.lastIndex(), status.lastContact(),
+                        status.lastCaughtUp())).toList());
     }
 
     /**
      * Removes an unregistered node from the quorum. Waits briefly for the voters to change, so that the next node can
      * be stopped right away.
      */
-    public void forget(int gone) {
-        ClusterNode known = node;
-        if (known == null) {
+    public void removeFromQuorum(int nodeId) {
+        ClusterNode current = node;
+        if (current == null) {
             return;
         }
         // The controller does this too, unless it runs an earlier release.
-        known.quorum().removeMember(gone).orTimeout(QUORUM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        current.quorum().removeMember(nodeId).orTimeout(QUORUM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
         try {
-            if (!await(() -> Voters.areSettledWithout(gone, known.quorum().members()))) {
-                LOG.warn("node {} is unregistered, but the voters of the metadata quorum are not updated yet; the controller will retry", gone);
+            if (!await(() -> Voters.areSettledWithout(nodeId, current.quorum().members()))) {
+                LOG.warn("node {} is unregistered, but the voters of the metadata quorum are not updated yet; the controller will retry", nodeId);
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     private static boolean await(BooleanSupplier reached) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(QUORUM_WAIT_MILLIS);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(QUORUM_WAIT_MILLIS);
         while (!reached.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) {
+            if (System.nanoTime() - deadline > 0) {
                 return false;
             }
             Thread.sleep(10);
@@ -425,23 +425,23 @@ public final class Cluster implements PeerServer.Host, CallHost.Service, AutoClo
     }
 
     /** Controlled shutdown: moves this node's leaderships to other nodes before it stops. */
-    public void leave() {
-        ClusterNode known = node;
-        if (known != null) {
-            known.leave();
+    public void controlledShutdown() {
+        ClusterNode current = node;
+        if (current != null) {
+            current.controlledShutdown();
         }
     }
 
     @Override
     public void close() {
         discovery.close();
-        Visits served = visits;
+        InterBrokerService served = interBroker;
         if (served != null) {
             served.close();
         }
-        ClusterNode known = node;
-        if (known != null) {
-            known.close();
+        ClusterNode current = node;
+        if (current != null) {
+            current.close();
         }
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.broker.cluster;
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.LeaseTimes;
 import io.millrace.broker.control.ReplicaLogInfo;
-import io.millrace.broker.control.UncleanElection;
+import io.millrace.broker.control.UncleanLeaderElection;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.ClusterMetadata.Shared;
 import io.millrace.broker.metadata.NodeImage;
@@ -12,9 +12,9 @@ import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerLinks;
 import io.millrace.broker.peer.PeerServer;
 import io.millrace.broker.peer.PeerStream;
-import io.millrace.broker.peer.Recognition;
-import io.millrace.broker.peer.RefusedException;
-import io.millrace.broker.peer.Visit;
+import io.millrace.broker.peer.PeerAuthenticator;
+import io.millrace.broker.peer.PeerRejectedException;
+import io.millrace.broker.peer.KafkaPreamble;
 import io.millrace.broker.quorum.Transport;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.Quorum;
@@ -47,66 +47,66 @@ final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
     /** The rejection from a node that is not the active controller. This text is part of the peer protocol. */
     static final String NOT_CONTROLLER = "NOT_CONTROLLER";
-    private static final LeaseTimes TIMES = LeaseTimes.STANDARD;
-    private static final int GONE_TRIES = 20;
-    private static final long GONE_PAUSE_MILLIS = 30;
-    private static final long TELL_SECONDS = 10;
-    private static final long CALL_MILLIS = 1_000;
-    private static final long REGISTER_MILLIS = 5_000;
-    private static final long LEAVE_MILLIS = 1_500;
+    private static final LeaseTimes TIMES = LeaseTimes.DEFAULT;
+    private static final int PROBE_ATTEMPTS = 20;
+    private static final long PROBE_BACKOFF_MILLIS = 30;
+    private static final long LOG_INTERVAL_SECONDS = 10;
+    private static final long CALL_TIMEOUT_MILLIS = 1_000;
+    private static final long REGISTER_TIMEOUT_MILLIS = 5_000;
+    private static final long SHUTDOWN_TIMEOUT_MILLIS = 1_500;
 
     /** Opens the quorum. */
     @FunctionalInterface
-    interface Opening {
-        Quorum open(AgreedImages machine, Transport link);
+    interface QuorumFactory {
+        Quorum open(ReplicatedMetadata stateMachine, Transport transport);
     }
 
     private final String clusterName;
     private final int self;
     private final PeerLinks links;
-    private final Recognition recognition;
-    private final AgreedImages images;
+    private final PeerAuthenticator authenticator;
+    private final ReplicatedMetadata images;
     private final Quorum quorum;
-    private final Controlling controlling;
+    private final ActiveController controller;
     private final OfflinePartitions offline;
     private final Lease lease;
     private final Replicas replicas;
-    private volatile boolean leading;
+    private volatile boolean isQuorumLeader;
     /** Null until the controller is constructed; the quorum can report a leader before that. */
-    private volatile Controlling told;
+    private volatile ActiveController controllerToNotify;
 
     /**
      * @param metadata applies the changes once publishing has started
      * @param leaseChanged run when this node gains or loses its lease
      */
-    ClusterNode(Place place, Lineage lineage, ClusterMetadata metadata, Runnable leaseChanged, Opening opening) {
+    ClusterNode(NodeIdentity identity, Lineage lineage, ClusterMetadata metadata, Runnable leaseChanged, QuorumFactory quorumFactory) {
         this.clusterName = lineage.name();
-        this.self = place.node();
-        this.recognition = place.recognition();
-        this.links = new PeerLinks(() -> hello(Hello.Purpose.CALLS), recognition, this::oldestPeerVersion);
-        this.images = new AgreedImages(metadata.follower(), (_, _, leads) -> led(leads));
-        this.quorum = opening.open(images, (to, message) -> links.tell(to.address(), Call.QUORUM, message));
-        images.changeBy(quorum);
+        this.self = identity.node();
+        this.authenticator = identity.authenticator();
+        this.links = new PeerLinks(() -> hello(Hello.Purpose.CALLS), authenticator, this::oldestPeerVersion);
+        this.images = new ReplicatedMetadata(metadata.follower(), (_, _, isLeader) -> onLeaderChange(isLeader));
+        this.quorum = quorumFactory.open(images, (to, message) -> links.sendOneWay(to.address(), Call.QUORUM, message));
+        images.setQuorum(quorum);
         this.offline = new OfflinePartitions(images, this::describeLogs, quorum::isLeader,
-                image -> Boolean.parseBoolean(metadata.settingsBy(image).value(UncleanElection.ENABLE).strip()));
-        this.controlling = new Controlling(self, images, quorum, TIMES, this::isGone, offline::changed);
-        this.lease = new Lease(this::beat, TIMES, leaseChanged);
-        this.replicas = new Replicas(self, images, node -> call(node, Hello.Purpose.REPLICATION),
+                image -> Boolean.parseBoolean(metadata.settingsBy(image).value(UncleanLeaderElection.ENABLE).strip()));
+        this.controller = new ActiveController(self, images, quorum, TIMES, this::isDead, offline::onMetadataChange);
+        this.lease = new Lease(this::sendHeartbeat, TIMES, leaseChanged);
+        this.replicas = new Replicas(self, images, node -> connect(node, Hello.Purpose.REPLICATION),
                 () -> metadata.settings().number("log.scrub.bytes.per.second"));
-        told = controlling;
-        controlling.lead(leading);
+        controllerToNotify = controller;
+        controller.onLeaderChange(isQuorumLeader);
     }
 
-    private void led(boolean leads) {
-        leading = leads;
-        Controlling known = told;
+    private void onLeaderChange(boolean isLeader) {
+        isQuorumLeader = isLeader;
+        ActiveController known = controllerToNotify;
         if (known != null) {
-            known.lead(leads);
+            known.onLeaderChange(isLeader);
         }
     }
 
     private Hello hello(Hello.Purpose purpose) {
-        return new Hello(purpose, clusterName, self, epoch());
+        return new Hello(purpose, clusterName, self, brokerEpoch());
     }
 
     /**
@@ -118,16 +118,16 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /** Returns this node's broker epoch; -1 if it is not registered. */
-    private long epoch() {
+    private long brokerEpoch() {
         return images.image().nodes().node(self).map(NodeImage::epoch).orElse(-1L);
     }
 
-    AgreedImages images() {
+    ReplicatedMetadata images() {
         return images;
     }
 
-    Controlling controlling() {
-        return controlling;
+    ActiveController controller() {
+        return controller;
     }
 
     Quorum quorum() {
@@ -151,8 +151,8 @@ final class ClusterNode implements AutoCloseable {
         if (node == self) {
             return CompletableFuture.completedFuture(replicas.describe(partitions));
         }
-        return address(node).map(address -> links.ask(address, Call.LOG_INFO, LogInfoCodec.request(partitions), CALL_MILLIS)
-                .orTimeout(2 * CALL_MILLIS, TimeUnit.MILLISECONDS).thenApply(LogInfoCodec::readResponse))
+        return address(node).map(address -> links.request(address, Call.LOG_INFO, LogInfoCodec.request(partitions), CALL_TIMEOUT_MILLIS)
+                .orTimeout(2 * CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).thenApply(LogInfoCodec::readResponse))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IOException("node " + node + " has no address")));
     }
 
@@ -165,32 +165,32 @@ final class ClusterNode implements AutoCloseable {
      * Returns whether the node's process is certainly dead. A killed node refuses connections; a paused or partitioned
      * one may still resume.
      */
-    private boolean isGone(NodeImage node) {
+    private boolean isDead(NodeImage node) {
         Optional<String> address = address(node.id());
         if (address.isEmpty()) {
             return false;
         }
-        for (int tries = 0; tries < GONE_TRIES; tries++) {
-            try (PeerStream alive = PeerServer.call(PeerLinks.parse(address.get()), hello(Hello.Purpose.CALLS), recognition)) {
+        for (int tries = 0; tries < PROBE_ATTEMPTS; tries++) {
+            try (PeerStream alive = PeerServer.connect(PeerLinks.parse(address.get()), hello(Hello.Purpose.CALLS), authenticator)) {
                 LOG.trace("node {} is reachable: {}", node.id(), alive);
                 return false;
-            } catch (ConnectException refused) {
+            } catch (ConnectException e) {
                 return true;
-            } catch (IOException unknown) {
+            } catch (IOException e) {
                 // A dying process keeps listening for a moment.
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(GONE_PAUSE_MILLIS));
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PROBE_BACKOFF_MILLIS));
             }
         }
         return false;
     }
 
     /** Blocks until the node is registered and has applied all metadata committed before that. */
-    void register(LongFunction<Arrival> arrivals, List<String> seeds, Supplier<List<String>> answering, Exclusion exclusion) throws InterruptedException, RefusedException {
-        long began = System.nanoTime();
-        long told = began;
-        long asksAll = began + TimeUnit.MILLISECONDS.toNanos(TIMES.granted());
-        Arrival arrival = arrivals.apply(epoch());
-        while (!isRegistered(arrival)) {
+    void register(LongFunction<RegistrationRequest> requests, List<String> seeds, Supplier<List<String>> reachable, Exclusion exclusion) throws InterruptedException, PeerRejectedException {
+        long rejectedSince = System.nanoTime();
+        long loggedAt = rejectedSince;
+        long fallbackAt = rejectedSince + TimeUnit.MILLISECONDS.toNanos(TIMES.sessionTimeout());
+        RegistrationRequest request = requests.apply(brokerEpoch());
+        while (!isRegistered(request)) {
             images.requireReadable();
             Optional<String> excluded = exclusion.reason().or(quorum::failure);
             if (excluded.isPresent()) {
@@ -198,41 +198,41 @@ final class ClusterNode implements AutoCloseable {
             }
             try {
                 // No leader contacts a removed node, so it asks the members that it knows.
-                List<String> asked = seeds.isEmpty() && System.nanoTime() - asksAll > 0 ? answering.get() : seeds;
-                ByteBuffer answer = ask(asked, Call.REGISTER, arrival.bytes(), REGISTER_MILLIS);
+                List<String> asked = seeds.isEmpty() && System.nanoTime() - fallbackAt > 0 ? reachable.get() : seeds;
+                ByteBuffer response = callController(asked, Call.REGISTER, request.bytes(), REGISTER_TIMEOUT_MILLIS);
                 // The controller's time follows the broker epoch in the response.
-                Clocks.compare(System.currentTimeMillis(), answer.getLong(answer.position() + Long.BYTES), "the controller").ifPresent(LOG::warn);
-            } catch (RefusedException refused) {
+                ClockSkew.check(System.currentTimeMillis(), response.getLong(response.position() + Long.BYTES), "the controller").ifPresent(LOG::warn);
+            } catch (PeerRejectedException e) {
                 // The previous process's lease may not have expired yet.
-                if (refused.getMessage().equals(NOT_CONTROLLER)) {
-                    began = System.nanoTime();
-                } else if (System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(2 * TIMES.granted())) {
-                    throw refused;
+                if (e.getMessage().equals(NOT_CONTROLLER)) {
+                    rejectedSince = System.nanoTime();
+                } else if (System.nanoTime() - rejectedSince > TimeUnit.MILLISECONDS.toNanos(2 * TIMES.sessionTimeout())) {
+                    throw e;
                 }
-            } catch (IOException later) {
-                began = System.nanoTime();
-                LOG.debug("not registered yet: {}", later.toString());
+            } catch (IOException e) {
+                rejectedSince = System.nanoTime();
+                LOG.debug("not registered yet: {}", e.toString());
             }
-            if (System.nanoTime() - told > TimeUnit.SECONDS.toNanos(TELL_SECONDS)) {
-                told = System.nanoTime();
-                LOG.warn("this node is waiting for the metadata quorum: {}", Majority.awaitedBy(quorum));
+            if (System.nanoTime() - loggedAt > TimeUnit.SECONDS.toNanos(LOG_INTERVAL_SECONDS)) {
+                loggedAt = System.nanoTime();
+                LOG.warn("this node is waiting for the metadata quorum: {}", QuorumDiagnosis.describe(quorum));
             }
             Thread.sleep(50);
-            arrival = arrivals.apply(epoch());
+            request = requests.apply(brokerEpoch());
         }
     }
 
-    private boolean isRegistered(Arrival arrival) {
-        return images.image().nodes().node(self).filter(node -> node.incarnation().equals(arrival.registration().incarnation())).isPresent();
+    private boolean isRegistered(RegistrationRequest request) {
+        return images.image().nodes().node(self).filter(node -> node.incarnation().equals(request.registration().incarnation())).isPresent();
     }
 
-    private boolean beat() throws IOException, InterruptedException {
-        long applied = images.agreed().version();
-        if (controlling.isLeading()) {
-            return controlling.heartbeat(new Heartbeat(self, epoch(), applied));
+    private boolean sendHeartbeat() throws IOException, InterruptedException {
+        long applied = images.current().version();
+        if (controller.isActive()) {
+            return controller.heartbeat(new Heartbeat(self, brokerEpoch(), applied));
         }
-        ByteBuffer answer = ask(List.of(), Call.HEARTBEAT, ByteBuffer.allocate(2 * Long.BYTES).putLong(epoch()).putLong(applied).array(), CALL_MILLIS);
-        return answer.get() != 0;
+        ByteBuffer response = callController(List.of(), Call.HEARTBEAT, ByteBuffer.allocate(2 * Long.BYTES).putLong(brokerEpoch()).putLong(applied).array(), CALL_TIMEOUT_MILLIS);
+        return response.get() != 0;
     }
 
     /**
@@ -240,61 +240,61 @@ final class ClusterNode implements AutoCloseable {
      *
      * @param seeds the addresses to try while this node does not know the controller
      */
-    private ByteBuffer ask(List<String> seeds, Call call, byte[] question, long millis) throws IOException, InterruptedException {
+    private ByteBuffer callController(List<String> seeds, Call call, byte[] request, long timeoutMillis) throws IOException, InterruptedException {
         OptionalInt leader = quorum.leader();
         Optional<String> known = leader.isPresent() ? address(leader.getAsInt()) : Optional.empty();
         IOException last = new IOException("the cluster has no active controller");
         for (String address : known.map(List::of).orElse(seeds)) {
             try {
-                return links.ask(address, call, question, millis).get(2 * millis, TimeUnit.MILLISECONDS);
-            } catch (ExecutionException failed) {
-                last = failed.getCause() instanceof IOException io ? io : new IOException(failed.getCause());
-                if (last instanceof RefusedException && !NOT_CONTROLLER.equals(last.getMessage())) {
+                return links.request(address, call, request, timeoutMillis).get(2 * timeoutMillis, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException e) {
+                last = e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
+                if (last instanceof PeerRejectedException && !NOT_CONTROLLER.equals(last.getMessage())) {
                     throw last;
                 }
-            } catch (TimeoutException | CancellationException late) {
-                last = new IOException("the node at " + address + " did not respond in time", late);
+            } catch (TimeoutException | CancellationException e) {
+                last = new IOException("the node at " + address + " did not respond in time", e);
             }
         }
         throw last;
     }
 
-    private PeerStream call(int node, Hello.Purpose purpose) throws IOException {
+    private PeerStream connect(int node, Hello.Purpose purpose) throws IOException {
         String address = address(node).orElseThrow(() -> new IOException("node " + node + " is not a member of the cluster"));
-        PeerStream there = PeerServer.call(PeerLinks.parse(address), hello(purpose), recognition, oldestPeerVersion());
-        links.watch(there, address);
-        return there;
+        PeerStream stream = PeerServer.connect(PeerLinks.parse(address), hello(purpose), authenticator, oldestPeerVersion());
+        links.watch(stream, address);
+        return stream;
     }
 
     /** Opens a Kafka protocol connection to another node. */
-    PeerStream visit(int node, Visit visit) throws IOException {
-        PeerStream there = call(node, Hello.Purpose.KAFKA);
+    PeerStream connectKafka(int node, KafkaPreamble preamble) throws IOException {
+        PeerStream stream = connect(node, Hello.Purpose.KAFKA);
         try {
-            there.write(visit.bytes());
-            return there;
-        } catch (IOException | RuntimeException failed) {
-            there.close();
-            throw failed;
+            stream.write(preamble.bytes());
+            return stream;
+        } catch (IOException | RuntimeException e) {
+            stream.close();
+            throw e;
         }
     }
 
     /** Asks a node for the local port at which its in-process clients reach a third node; 0 if there is none. */
-    int lead(int asked, int node) throws IOException, InterruptedException {
+    int localPort(int asked, int node) throws IOException, InterruptedException {
         try {
-            return links.ask(address(asked).orElseThrow(() -> new IOException("node " + asked + " is not a member of the cluster")), Call.LEAD,
-                    ByteBuffer.allocate(Integer.BYTES).putInt(node).array(), CALL_MILLIS).get(CALL_MILLIS, TimeUnit.MILLISECONDS).getInt();
-        } catch (ExecutionException | TimeoutException | CancellationException failed) {
-            throw new IOException("node " + asked + " did not return its local port for node " + node, failed);
+            return links.request(address(asked).orElseThrow(() -> new IOException("node " + asked + " is not a member of the cluster")), Call.LOCAL_PORT,
+                    ByteBuffer.allocate(Integer.BYTES).putInt(node).array(), CALL_TIMEOUT_MILLIS).get(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).getInt();
+        } catch (ExecutionException | TimeoutException | CancellationException e) {
+            throw new IOException("node " + asked + " did not return its local port for node " + node, e);
         }
     }
 
     /** Returns the address that a joining node must contact: the quorum leader's, so that one node assigns all ids. */
-    Optional<String> door() {
+    Optional<String> joinAddress() {
         return quorum.leader().isPresent() ? address(quorum.leader().getAsInt()) : Optional.empty();
     }
 
     /** Replicates the partitions that this node leads to a follower. */
-    void feed(Hello follower, PeerStream stream) throws IOException {
+    void replicateTo(Hello follower, PeerStream stream) throws IOException {
         replicas.feed(follower, stream);
     }
 
@@ -302,26 +302,26 @@ final class ClusterNode implements AutoCloseable {
      * Controlled shutdown: moves this node's leaderships to other nodes, so that clients need not wait for its lease to
      * expire. Blocks only briefly.
      */
-    void leave() {
+    void controlledShutdown() {
         try {
-            quorum.resign().get(LEAVE_MILLIS, TimeUnit.MILLISECONDS);
+            quorum.resign().get(SHUTDOWN_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
             lease.close();
-            long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LEAVE_MILLIS);
-            while (images.image().nodes().isLive(self) && System.nanoTime() < until) {
+            long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SHUTDOWN_TIMEOUT_MILLIS);
+            while (images.image().nodes().isLive(self) && System.nanoTime() < deadline) {
                 try {
-                    if (controlling.isLeading()) {
+                    if (controller.isActive()) {
                         // No other node can take over.
                         return;
                     }
-                    ask(List.of(), Call.LEAVE, ByteBuffer.allocate(Long.BYTES).putLong(epoch()).array(), CALL_MILLIS);
-                } catch (IOException later) {
-                    LOG.debug("controlled shutdown request failed, will retry: {}", later.toString());
+                    callController(List.of(), Call.CONTROLLED_SHUTDOWN, ByteBuffer.allocate(Long.BYTES).putLong(brokerEpoch()).array(), CALL_TIMEOUT_MILLIS);
+                } catch (IOException e) {
+                    LOG.debug("controlled shutdown request failed, will retry: {}", e.toString());
                 }
                 Thread.sleep(20);
             }
-        } catch (ExecutionException | TimeoutException stays) {
-            LOG.debug("cannot transfer the quorum leadership before shutdown: {}", stays.toString());
-        } catch (InterruptedException stopped) {
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("cannot transfer the quorum leadership before shutdown: {}", e.toString());
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
@@ -329,7 +329,7 @@ final class ClusterNode implements AutoCloseable {
     @Override
     public void close() {
         lease.close();
-        controlling.close();
+        controller.close();
         offline.close();
         replicas.close();
         images.close();

@@ -38,28 +38,28 @@ final class Discovery implements AutoCloseable {
     private static final long IDLE_MILLIS = 500;
     /** The pause between two probes of an address that accepts connections; also longer than a typical election. */
     private static final long PAUSE_MILLIS = 1_000;
-    private static final long ANSWER_MILLIS = 10_000;
+    private static final long RESPONSE_TIMEOUT_MILLIS = 10_000;
 
     /** @param isClientListener whether the address is a client listener, which reveals the peer address */
-    private record Target(String address, boolean isForClients, String expected) {}
+    private record Target(String address, boolean isClientListener, String expected) {}
 
-    private final Place place;
+    private final NodeIdentity identity;
     private final Lineage lineage;
     private final Exclusion exclusion;
-    private final Supplier<ClusterNode> several;
+    private final Supplier<ClusterNode> clusterNode;
     private final Supplier<Member> self;
     /** Peer addresses reported by other members. They are only probed: a member is trusted only about itself. */
     private final Set<String> hints = ConcurrentHashMap.newKeySet();
-    private final Map<Integer, String> answering = new ConcurrentHashMap<>();
-    private final Set<Target> busy = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, String> reachable = new ConcurrentHashMap<>();
+    private final Set<Target> inFlight = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** @param clusterNode returns null while this node is standalone */
-    Discovery(Place place, Lineage lineage, Exclusion exclusion, Supplier<ClusterNode> several, Supplier<Member> self) {
-        this.place = place;
+    Discovery(NodeIdentity identity, Lineage lineage, Exclusion exclusion, Supplier<ClusterNode> clusterNode, Supplier<Member> self) {
+        this.identity = identity;
         this.lineage = lineage;
         this.exclusion = exclusion;
-        this.several = several;
+        this.clusterNode = clusterNode;
         this.self = self;
     }
 
@@ -71,110 +71,110 @@ final class Discovery implements AutoCloseable {
     void start(Optional<String> join) {
         Thread.ofVirtual().name("discovery").start(() -> {
             try {
-                work(several.get(), join);
-            } catch (InterruptedException stopped) {
+                run(clusterNode.get(), join);
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         });
     }
 
-    private void work(ClusterNode node, Optional<String> join) throws InterruptedException {
-        long patience = TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
-        long led = System.nanoTime() - patience;
+    private void run(ClusterNode node, Optional<String> join) throws InterruptedException {
+        long leaderTimeout = TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
+        long leaderSeenAt = System.nanoTime() - leaderTimeout;
         while (!closed && exclusion.reason().isEmpty()) {
             if (node.quorum().leader().isPresent()) {
-                led = System.nanoTime();
+                leaderSeenAt = System.nanoTime();
                 hints.clear();
             }
-            List<Target> targets = System.nanoTime() - led >= patience ? all(node, join) : fenced(node);
+            List<Target> targets = System.nanoTime() - leaderSeenAt >= leaderTimeout ? allTargets(node, join) : fencedTargets(node);
             for (Target target : targets) {
-                if (busy.add(target)) {
-                    Thread.ofVirtual().name("discovery of " + target.address).start(() -> visit(target));
+                if (inFlight.add(target)) {
+                    Thread.ofVirtual().name("discovery of " + target.address).start(() -> probeAndPause(target));
                 }
             }
             Thread.sleep(targets.isEmpty() ? IDLE_MILLIS : TICK_MILLIS);
         }
     }
 
-    private List<Target> fenced(ClusterNode node) {
+    private List<Target> fencedTargets(ClusterNode node) {
         List<Target> targets = new ArrayList<>();
-        if (node.controlling().isLeading()) {
+        if (node.controller().isActive()) {
             node.images().image().nodes().all().stream()
                     .filter(NodeImage::fenced)
-                    .forEach(missing -> add(node, missing.id(), targets));
+                    .forEach(missing -> addTargets(node, missing.id(), targets));
         }
         return targets;
     }
 
-    private List<Target> all(ClusterNode node, Optional<String> join) {
+    private List<Target> allTargets(ClusterNode node, Optional<String> join) {
         List<Target> targets = new ArrayList<>();
-        node.quorum().members().forEach(member -> add(node, member.node(), targets));
+        node.quorum().members().forEach(member -> addTargets(node, member.node(), targets));
         hints.forEach(hint -> targets.add(new Target(hint, false, "")));
         join.ifPresent(address -> targets.add(new Target(address, true, "")));
         return targets;
     }
 
-    private void add(ClusterNode node, int other, List<Target> targets) {
-        if (other == place.node()) {
+    private void addTargets(ClusterNode node, int other, List<Target> targets) {
+        if (other == identity.node()) {
             return;
         }
         Optional<String> clients = node.images().image().nodes().node(other)
                 .flatMap(known -> known.addresses().stream().findFirst())
-                .map(Discovery::text);
+                .map(Discovery::format);
         node.address(other).ifPresent(address -> targets.add(new Target(address, false, clients.orElse(""))));
         // A wiped node has forgotten the peer port that it chose.
         clients.ifPresent(address -> targets.add(new Target(address, true, address)));
     }
 
-    private void visit(Target target) {
+    private void probeAndPause(Target target) {
         try {
-            if (greet(target)) {
+            if (probe(target)) {
                 Thread.sleep(PAUSE_MILLIS);
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            busy.remove(target);
+            inFlight.remove(target);
         }
     }
 
     /** Returns whether anything listens at that address. */
-    private boolean greet(Target target) throws InterruptedException {
-        try (PeerLinks links = new PeerLinks(() -> Joining.STRANGER, place.recognition())) {
-            String address = target.isForClients ? Joining.peerAddress(target.address, place.recognition()) : target.address;
-            heard(Greeting.read(links.ask(address, Call.GREET, greeting(target.expected).bytes(), ANSWER_MILLIS).get()));
+    private boolean probe(Target target) throws InterruptedException {
+        try (PeerLinks links = new PeerLinks(() -> ClusterJoin.ANONYMOUS_HELLO, identity.authenticator())) {
+            String address = target.isClientListener ? ClusterJoin.peerAddress(target.address, identity.authenticator()) : target.address;
+            handle(DiscoveryMessage.read(links.request(address, Call.DISCOVER, message(target.expected).bytes(), RESPONSE_TIMEOUT_MILLIS).get()));
             return true;
-        } catch (ExecutionException | IOException | RuntimeException failed) {
-            LOG.trace("no discovery response from {}: {}", target.address, failed.toString());
-            return !(failed.getCause() instanceof ConnectException);
+        } catch (ExecutionException | IOException | RuntimeException e) {
+            LOG.trace("no discovery response from {}: {}", target.address, e.toString());
+            return !(e.getCause() instanceof ConnectException);
         }
     }
 
     /** Returns the peer addresses at which other nodes of this cluster have been seen. */
-    List<String> answering() {
-        return List.copyOf(answering.values());
+    List<String> reachable() {
+        return List.copyOf(reachable.values());
     }
 
     /** Handles another node's probe and returns the response. */
-    Greeting answer(Greeting other) {
-        heard(other);
-        return greeting("");
+    DiscoveryMessage respond(DiscoveryMessage other) {
+        handle(other);
+        return message("");
     }
 
-    private Greeting greeting(String expected) {
-        ClusterNode node = several.get();
+    private DiscoveryMessage message(String expected) {
+        ClusterNode node = clusterNode.get();
         List<String> peers = node == null ? List.of() : node.quorum().members().stream().map(Member::address).toList();
-        return new Greeting(lineage, self.get(), clients(), expected, peers);
+        return new DiscoveryMessage(lineage, self.get(), clientAddress(), expected, peers);
     }
 
-    private void heard(Greeting other) {
+    private void handle(DiscoveryMessage other) {
         if (closed) {
             return;
         }
-        ClusterNode node = several.get();
+        ClusterNode node = clusterNode.get();
         if (node == null) {
-            if (other.expected().equals(clients())) {
-                exclusion.displaces(other);
+            if (other.expectedAddress().equals(clientAddress())) {
+                exclusion.onAddressConflict(other);
             }
         } else if (lineage.equals(other.lineage())) {
             Quorum quorum = node.quorum();
@@ -182,12 +182,12 @@ final class Discovery implements AutoCloseable {
                     && !other.sender().id().equals(self.get().id())) {
                 quorum.updateAddress(other.sender());
             }
-            if (other.sender().node() != place.node()) {
-                answering.put(other.sender().node(), other.sender().address());
+            if (other.sender().node() != identity.node()) {
+                reachable.put(other.sender().node(), other.sender().address());
             }
-            other.peers().stream().filter(peer -> !peer.equals(place.peers())).forEach(hints::add);
+            other.peers().stream().filter(peer -> !peer.equals(identity.peerAddress())).forEach(hints::add);
         } else if (lineage.yieldsTo(other.lineage()) && !isCopyOfALiveNode(node, other.sender())) {
-            exclusion.supersededBy(other, lineage.leadsTo(other.lineage()));
+            exclusion.supersededBy(other, lineage.isAncestorOf(other.lineage()));
         }
     }
 
@@ -196,11 +196,11 @@ final class Discovery implements AutoCloseable {
         return node.lease().isValid() && node.images().image().nodes().isLive(sender.node());
     }
 
-    private String clients() {
-        return text(place.clients().getFirst());
+    private String clientAddress() {
+        return format(identity.clientAddresses().getFirst());
     }
 
-    private static String text(Address address) {
+    private static String format(Address address) {
         return (address.host().contains(":") ? "[" + address.host() + "]" : address.host()) + ":" + address.port();
     }
 

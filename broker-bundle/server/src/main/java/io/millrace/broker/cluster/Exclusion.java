@@ -29,8 +29,8 @@ public final class Exclusion {
 
     /** @throws IllegalStateException with the reason, if the node was excluded when it last ran */
     public static void requireNone(Path data) {
-        recorded(data).ifPresent(why -> {
-            throw new IllegalStateException(why);
+        recorded(data).ifPresent(cause -> {
+            throw new IllegalStateException(cause);
         });
     }
 
@@ -43,42 +43,42 @@ public final class Exclusion {
         }
     }
 
-    static void lift(Path data) throws IOException {
+    static void clear(Path data) throws IOException {
         Files.deleteIfExists(data.resolve(FILE));
         DurableFile.syncFolder(data);
     }
 
     /** Excludes this standalone node, because another cluster sends clients to its address. */
-    void displaces(Greeting member) {
-        exclude("this node runs standalone at " + member.expected() + ", where cluster " + member.lineage().clusterId()
+    void onAddressConflict(DiscoveryMessage member) {
+        exclude("this node runs standalone at " + member.expectedAddress() + ", where cluster " + member.lineage().clusterId()
                 + " has one of its nodes, so clients would write to two clusters. If its disk was replaced, start it with"
-                + " an empty data directory and --join " + member.clients() + ". If it is meant to be a separate"
+                + " an empty data directory and --join " + member.clientAddress() + ". If it is meant to be a separate"
                 + " cluster, give it another address or unregister that node, and delete " + file);
     }
 
     /** @param mayRejoin false if this node was recovered too, independently */
-    void supersededBy(Greeting recovered, boolean mayRejoin) {
-        String where = "node " + recovered.sender().node() + " at " + recovered.clients();
+    void supersededBy(DiscoveryMessage recovered, boolean mayRejoin) {
+        String where = "node " + recovered.sender().node() + " at " + recovered.clientAddress();
         exclude(mayRejoin
                 ? "the cluster was recovered without this node and continues on " + where + ". To bring this node back"
                         + " with its records, run 'millrace cluster recover --rejoin' on its data directory and start it"
-                        + " with --join " + recovered.clients()
+                        + " with --join " + recovered.clientAddress()
                 : "the cluster was recovered twice, and the earlier recovery continues on " + where + ". Start this"
-                        + " node with an empty data directory and --join " + recovered.clients() + "; keep this directory"
+                        + " node with an empty data directory and --join " + recovered.clientAddress() + "; keep this directory"
                         + " if clients have written to it since its recovery");
     }
 
-    private synchronized void exclude(String why) {
+    private synchronized void exclude(String cause) {
         if (reason.isDone()) {
             return;
         }
-        LOG.error("this node stops serving: {}", why);
+        LOG.error("this node stops serving: {}", cause);
         try {
-            DurableFile.replace(file, why + "\n");
+            DurableFile.replace(file, cause + "\n");
         } catch (IOException e) {
             LOG.warn("cannot write {}, so after a restart this node will serve until it detects the conflict again: {}", file, e.toString());
         }
-        reason.complete(why);
+        reason.complete(cause);
     }
 
     /** Returns the reason; empty while the node may serve. */
@@ -87,7 +87,7 @@ public final class Exclusion {
     }
 
     /** Runs the action on its own thread when the node is excluded, or at once if it already is. */
-    void then(Runnable action) {
+    void onExcluded(Runnable action) {
         reason.thenRunAsync(action, Thread::startVirtualThread);
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.control.LeaseTimes;
-import io.millrace.broker.control.OwnLease;
+import io.millrace.broker.control.LocalLease;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -20,34 +20,34 @@ final class Lease implements AutoCloseable {
 
     /** Sends a heartbeat to the controller. */
     @FunctionalInterface
-    interface Heart {
+    interface HeartbeatSender {
 
         /** Returns whether this node is still fenced. */
-        boolean beat() throws IOException, InterruptedException;
+        boolean send() throws IOException, InterruptedException;
     }
 
-    private final Heart heart;
+    private final HeartbeatSender sender;
     private final LeaseTimes times;
     private final Runnable changed;
     private final LongSupplier clock;
     /** Confined to the renewal thread. */
-    private boolean told;
-    private volatile OwnLease own = OwnLease.NONE;
+    private boolean wasValid;
+    private volatile LocalLease local = LocalLease.NONE;
     /**
      * Whether a caller has seen the lease as invalid. A lease can expire and be renewed within one heartbeat that waits
      * for a new controller, and that caller must still be notified.
      */
-    private volatile boolean denied;
+    private volatile boolean seenInvalid;
     private volatile boolean closed;
 
     /** @param changed run when this node gains or loses its lease */
-    Lease(Heart heart, LeaseTimes times, Runnable changed) {
-        this(heart, times, changed, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    Lease(HeartbeatSender sender, LeaseTimes times, Runnable changed) {
+        this(sender, times, changed, () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /** @param clock monotonic time in milliseconds */
-    Lease(Heart heart, LeaseTimes times, Runnable changed, LongSupplier clock) {
-        this.heart = heart;
+    Lease(HeartbeatSender sender, LeaseTimes times, Runnable changed, LongSupplier clock) {
+        this.sender = sender;
         this.changed = changed;
         this.times = times;
         this.clock = clock;
@@ -59,25 +59,25 @@ final class Lease implements AutoCloseable {
 
     /** Returns whether this node may lead. Must be checked again after anything that may have taken time. */
     boolean isValid() {
-        if (own.isValid(now())) {
+        if (local.isValid(now())) {
             return true;
         }
-        denied = true;
+        seenInvalid = true;
         return false;
     }
 
     /** Grants the first lease to the node that bootstraps the cluster. No other node can replace it yet. */
-    void begin() {
-        own = own.answered(now(), times);
+    void grantInitial() {
+        local = local.renewed(now(), times);
     }
 
-    void keep() {
+    void startRenewing() {
         Thread.ofVirtual().name("lease").start(() -> {
             try {
                 while (!closed) {
-                    Thread.sleep(renew() ? times.heartbeat() : RETRY_MILLIS);
+                    Thread.sleep(renew() ? times.heartbeatInterval() : RETRY_MILLIS);
                 }
-            } catch (InterruptedException stopped) {
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         });
@@ -85,30 +85,30 @@ final class Lease implements AutoCloseable {
 
     /** Sends one heartbeat, and returns whether it renewed the lease. */
     boolean renew() throws InterruptedException {
-        boolean renewed = ask();
-        boolean valid = own.isValid(now());
-        boolean isBack = valid && denied;
-        if (isBack) {
-            denied = false;
+        boolean renewed = sendHeartbeat();
+        boolean valid = local.isValid(now());
+        boolean isRegained = valid && seenInvalid;
+        if (isRegained) {
+            seenInvalid = false;
         }
-        if (valid != told || isBack) {
-            told = valid;
-            LOG.info("lease {}", told ? "acquired: this node may lead partitions" : "lost: this node leads no partition until the controller renews it");
+        if (valid != wasValid || isRegained) {
+            wasValid = valid;
+            LOG.info("lease {}", wasValid ? "acquired: this node may lead partitions" : "lost: this node leads no partition until the controller renews it");
             changed.run();
         }
         return renewed;
     }
 
-    private boolean ask() throws InterruptedException {
-        long sent = now();
+    private boolean sendHeartbeat() throws InterruptedException {
+        long sentAt = now();
         try {
-            if (heart.beat()) {
+            if (sender.send()) {
                 return false;
             }
-            own = own.answered(sent, times);
+            local = local.renewed(sentAt, times);
             return true;
-        } catch (IOException unanswered) {
-            LOG.debug("heartbeat to the controller failed: {}", unanswered.toString());
+        } catch (IOException e) {
+            LOG.debug("heartbeat to the controller failed: {}", e.toString());
             return false;
         }
     }

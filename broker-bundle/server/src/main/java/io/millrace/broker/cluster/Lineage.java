@@ -62,7 +62,7 @@ public record Lineage(String clusterId, List<String> recoveries) {
     }
 
     /** Returns whether the other lineage equals this one, or descends from it through recoveries. */
-    boolean leadsTo(Lineage other) {
+    boolean isAncestorOf(Lineage other) {
         return clusterId.equals(other.clusterId) && recoveries.size() <= other.recoveries.size()
                 && recoveries.equals(other.recoveries.subList(0, recoveries.size()));
     }
@@ -72,7 +72,7 @@ public record Lineage(String clusterId, List<String> recoveries) {
      * cluster exactly one yields: to its own recovery, or to the earlier of two independent recoveries.
      */
     boolean yieldsTo(Lineage other) {
-        return clusterId.equals(other.clusterId) && !other.leadsTo(this)
-                && (leadsTo(other) || other.name().compareTo(name()) < 0);
+        return clusterId.equals(other.clusterId) && !other.isAncestorOf(this)
+                && (isAncestorOf(other) || other.name().compareTo(name()) < 0);
     }
 }

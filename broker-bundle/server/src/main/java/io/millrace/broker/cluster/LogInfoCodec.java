@@ -26,7 +26,7 @@ final class LogInfoCodec {
 
     static List<PartitionId> readRequest(ByteBuffer bytes) {
         List<PartitionId> partitions = new ArrayList<>();
-        for (int left = bytes.getInt(); left > 0; left--) {
+        for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
             partitions.add(PartitionId.read(bytes));
         }
         return partitions;
@@ -47,7 +47,7 @@ final class LogInfoCodec {
 
     static Map<PartitionId, ReplicaLogInfo> readResponse(ByteBuffer bytes) {
         Map<PartitionId, ReplicaLogInfo> logs = new HashMap<>();
-        for (int left = bytes.getInt(); left > 0; left--) {
+        for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
             logs.put(PartitionId.read(bytes), new ReplicaLogInfo(
                     bytes.getInt(), bytes.getLong(), bytes.getLong(), epochs(bytes), bytes.get() != 0, bytes.get() != 0));
         }
@@ -56,7 +56,7 @@ final class LogInfoCodec {
 
     private static List<Epoch> epochs(ByteBuffer bytes) {
         List<Epoch> epochs = new ArrayList<>();
-        for (int left = bytes.getInt(); left > 0; left--) {
+        for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
             epochs.add(new Epoch(bytes.getInt(), bytes.getLong()));
         }
         return epochs;

@@ -4,7 +4,7 @@ import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.metadata.NodeImage.Address;
-import io.millrace.broker.peer.KafkaCall;
+import io.millrace.broker.peer.KafkaConnection;
 import io.millrace.broker.request.Brokers;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,87 +21,87 @@ import org.apache.kafka.common.requests.AbstractResponse;
 /** A pool of Kafka protocol connections to the other nodes, with one connection per concurrent request. Thread-safe. */
 public final class NodeClients implements Brokers {
 
-    private static final Duration LONGEST = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     /** The connections to one node under one broker epoch. */
     private static final class Connections {
 
-        private final Queue<KafkaCall> idle = new ConcurrentLinkedQueue<>();
-        private final Set<KafkaCall> busy = ConcurrentHashMap.newKeySet();
-        private volatile boolean isOver;
+        private final Queue<KafkaConnection> idle = new ConcurrentLinkedQueue<>();
+        private final Set<KafkaConnection> busy = ConcurrentHashMap.newKeySet();
+        private volatile boolean isClosed;
 
-        void end() {
-            isOver = true;
-            idle.forEach(KafkaCall::close);
-            busy.forEach(KafkaCall::close);
+        void close() {
+            isClosed = true;
+            idle.forEach(KafkaConnection::close);
+            busy.forEach(KafkaConnection::close);
         }
     }
 
     /** Connects to a node. */
     @FunctionalInterface
-    public interface Way {
-        KafkaCall to(NodeImage node) throws IOException;
+    public interface Connector {
+        KafkaConnection connect(NodeImage node) throws IOException;
     }
 
     private final ClusterMetadata metadata;
-    private final Way way;
+    private final Connector connector;
     /** Keyed by broker epoch. */
     private final Map<Long, Connections> byNode = new ConcurrentHashMap<>();
 
-    public NodeClients(ClusterMetadata metadata, Way way) {
+    public NodeClients(ClusterMetadata metadata, Connector connector) {
         this.metadata = metadata;
-        this.way = way;
-        metadata.onChange(this::forgetSilent);
+        this.connector = connector;
+        metadata.onChange(this::closeFenced);
     }
 
     /** Connects as an unauthenticated client. */
-    public static KafkaCall asClient(NodeImage node) throws IOException {
+    public static KafkaConnection connectPlaintext(NodeImage node) throws IOException {
         Address address = node.address("PLAINTEXT").orElseThrow(() -> new IOException("node " + node.id() + " has no address"));
-        return KafkaCall.connect(new InetSocketAddress(address.host(), address.port()));
+        return KafkaConnection.connect(new InetSocketAddress(address.host(), address.port()));
     }
 
     /** Closes the connections to fenced nodes, so that waiting requests fail and can be retried at the new leader. */
-    private void forgetSilent() {
+    private void closeFenced() {
         if (!byNode.isEmpty()) {
-            ClusterImage now = metadata.image();
+            ClusterImage image = metadata.image();
             byNode.entrySet().removeIf(node -> {
-                boolean isThere = now.nodes().all().stream().anyMatch(known -> known.epoch() == node.getKey() && !known.fenced());
-                if (!isThere) {
-                    node.getValue().end();
+                boolean isLive = image.nodes().all().stream().anyMatch(target -> target.epoch() == node.getKey() && !target.fenced());
+                if (!isLive) {
+                    node.getValue().close();
                 }
-                return !isThere;
+                return !isLive;
             });
         }
     }
 
     @Override
     public AbstractResponse ask(int node, AbstractRequest request) throws IOException {
-        NodeImage known = metadata.image().nodes().node(node).filter(there -> !there.fenced()).orElseThrow(() -> new IOException("node " + node + " is fenced or not registered"));
-        Connections connections = byNode.computeIfAbsent(known.epoch(), _ -> new Connections());
-        KafkaCall kept = connections.idle.poll();
-        if (kept != null) {
+        NodeImage target = metadata.image().nodes().node(node).filter(candidate -> !candidate.fenced()).orElseThrow(() -> new IOException("node " + node + " is fenced or not registered"));
+        Connections connections = byNode.computeIfAbsent(target.epoch(), _ -> new Connections());
+        KafkaConnection pooled = connections.idle.poll();
+        if (pooled != null) {
             try {
-                return ask(kept, connections, request);
-            } catch (EOFException closed) {
+                return ask(pooled, connections, request);
+            } catch (EOFException e) {
                 // The other side closed the idle connection. All requests sent here are safe to repeat.
                 connections.idle.clear();
             }
         }
-        return ask(way.to(known), connections, request);
+        return ask(connector.connect(target), connections, request);
     }
 
-    private static AbstractResponse ask(KafkaCall connection, Connections connections, AbstractRequest request) throws IOException {
+    private static AbstractResponse ask(KafkaConnection connection, Connections connections, AbstractRequest request) throws IOException {
         connections.busy.add(connection);
         try {
-            if (connections.isOver) {
+            if (connections.isClosed) {
                 throw new IOException("the node was fenced");
             }
-            AbstractResponse response = connection.send(request, LONGEST);
+            AbstractResponse response = connection.send(request, REQUEST_TIMEOUT);
             connections.idle.add(connection);
             return response;
-        } catch (IOException | RuntimeException failed) {
+        } catch (IOException | RuntimeException e) {
             connection.close();
-            throw failed;
+            throw e;
         } finally {
             connections.busy.remove(connection);
         }

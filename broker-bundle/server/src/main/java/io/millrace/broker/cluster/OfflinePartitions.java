@@ -1,7 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.control.ReplicaLogInfo;
-import io.millrace.broker.control.UncleanElection;
+import io.millrace.broker.control.UncleanLeaderElection;
 import io.millrace.broker.control.UncleanRecovery;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ImageChangedException;
@@ -51,15 +51,15 @@ final class OfflinePartitions implements AutoCloseable {
         this.source = source;
         this.isController = isController;
         this.uncleanByDefault = uncleanByDefault;
-        Thread.ofVirtual().name("unclean recovery").start(this::work);
+        Thread.ofVirtual().name("unclean recovery").start(this::run);
     }
 
     /** Signals a metadata change while this node is the active controller. Does not block. */
-    void changed() {
+    void onMetadataChange() {
         signal.release();
     }
 
-    private void work() {
+    private void run() {
         try {
             boolean settled = true;
             while (!closed) {
@@ -87,7 +87,7 @@ final class OfflinePartitions implements AutoCloseable {
         boolean byDefault = uncleanByDefault.test(image);
         List<PartitionId> offline = new ArrayList<>();
         for (TopicImage topic : image.topics()) {
-            boolean unclean = UncleanElection.isEnabled(topic, byDefault);
+            boolean unclean = UncleanLeaderElection.isEnabled(topic, byDefault);
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = image.partition(topic, index);
                 if (!state.hasLeader() && (unclean || UncleanRecovery.isPossible(image, state))) {
@@ -99,7 +99,7 @@ final class OfflinePartitions implements AutoCloseable {
             return true;
         }
         ReplicaLogs logs = ReplicaLogs.fetch(image, offline, source);
-        elect(offline, logs, (now, topic) -> UncleanElection.isEnabled(topic, uncleanByDefault.test(now)));
+        elect(offline, logs, (latest, topic) -> UncleanLeaderElection.isEnabled(topic, uncleanByDefault.test(latest)));
         return logs.isComplete();
     }
 
@@ -128,26 +128,26 @@ final class OfflinePartitions implements AutoCloseable {
     private Set<PartitionId> elect(
             List<PartitionId> offline, ReplicaLogs logs, BiPredicate<ClusterImage, TopicImage> mayLoseRecords) {
         while (true) {
-            ClusterImage now = images.image();
+            ClusterImage latest = images.image();
             List<MetadataRecord> records = new ArrayList<>();
             Set<PartitionId> elected = new HashSet<>();
             List<Runnable> reports = new ArrayList<>();
-            for (PartitionId partition : offline.stream().filter(one -> logs.isCurrent(now, one)).toList()) {
-                TopicImage topic = now.topic(partition.topic()).orElseThrow();
+            for (PartitionId partition : offline.stream().filter(candidate -> logs.isCurrent(latest, candidate)).toList()) {
+                TopicImage topic = latest.topic(partition.topic()).orElseThrow();
                 Map<Integer, ReplicaLogInfo> described = logs.of(partition);
-                List<MetadataRecord> clean = UncleanRecovery.of(now, topic, partition.index(), described);
-                List<MetadataRecord> decided = clean.isEmpty() && mayLoseRecords.test(now, topic)
-                        ? UncleanElection.of(now, topic, partition.index(), described)
+                List<MetadataRecord> clean = UncleanRecovery.of(latest, topic, partition.index(), described);
+                List<MetadataRecord> decided = clean.isEmpty() && mayLoseRecords.test(latest, topic)
+                        ? UncleanLeaderElection.of(latest, topic, partition.index(), described)
                         : clean;
                 if (!decided.isEmpty() && decided.getFirst() instanceof MetadataRecord.PartitionSet set) {
                     records.add(set);
                     elected.add(partition);
-                    reports.add(() -> report(topic, set, described, !clean.isEmpty()));
+                    reports.add(() -> logElection(topic, set, described, !clean.isEmpty()));
                 }
             }
             try {
                 if (!records.isEmpty()) {
-                    images.commit(now, records);
+                    images.commit(latest, records);
                 }
                 reports.forEach(Runnable::run);
                 return elected;
@@ -157,7 +157,7 @@ final class OfflinePartitions implements AutoCloseable {
         }
     }
 
-    private static void report(
+    private static void logElection(
             TopicImage topic, MetadataRecord.PartitionSet set, Map<Integer, ReplicaLogInfo> logs, boolean clean) {
         Map<Integer, Long> ends = new TreeMap<>();
         logs.forEach((node, log) -> ends.put(node, log.endOffset()));

@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param appliedIndex the index of the last applied entry
  */
-public record QuorumStatus(int leader, long term, long applied, List<Replica> replicas) {
+public record QuorumStatus(int leader, long term, long appliedIndex, List<Replica> replicas) {
 
     /**
      * A voter or learner. Times are in epoch milliseconds, or -1.
@@ -17,6 +17,6 @@ public record QuorumStatus(int leader, long term, long applied, List<Replica> re
      * @param address its peer address, {@code host:port}; empty for a standalone node
      * @param lastIndex the index of its last entry
      */
-    public record Replica(int node, Uuid id, String address, boolean votes, long end, long heard, long caughtUp) {
+    public record Replica(int node, Uuid id, String address, boolean isVoter, long lastIndex, long lastContact, long lastCaughtUp) {
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.log.file.DurableFile;
-import io.millrace.broker.metadata.MetadataBytes;
+import io.millrace.broker.metadata.MetadataCodec;
 import io.millrace.broker.peer.PeerLinks;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.OfflineCopy;
@@ -45,7 +45,7 @@ public final class Recovery {
         if (copy.members().stream().noneMatch(member -> member.id().equals(copy.self().id()))) {
             throw new IOException("this node was never added to its cluster's metadata quorum, or was removed from it; recover another node");
         }
-        AgreedImages images = new AgreedImages((_, _, _) -> {}, (_, _, _) -> {});
+        ReplicatedMetadata images = new ReplicatedMetadata((_, _, _) -> {}, (_, _, _) -> {});
         copy.replay(images);
         return new Recovery(quorum, Lineage.read(quorum.getParent(), clusterId), copy,
                 RecoveryPlan.of(images.image(), copy.self().node()));
@@ -70,10 +70,10 @@ public final class Recovery {
 
     /** Returns the other members whose addresses accept connections. Blocks. */
     public List<Member> running() {
-        return others().stream().filter(Recovery::listens).toList();
+        return others().stream().filter(Recovery::acceptsConnections).toList();
     }
 
-    private static boolean listens(Member member) {
+    private static boolean acceptsConnections(Member member) {
         try (Socket socket = new Socket()) {
             socket.connect(PeerLinks.parse(member.address()), CONNECT_MILLIS);
             return true;
@@ -97,8 +97,8 @@ public final class Recovery {
         DurableFile.syncFolder(backup);
         // Change the lineage first, so that the new quorum never talks to a member of the old one.
         lineage.recovered(copy.self().node(), wallMillis).write(quorum.getParent());
-        copy.resetToSingleVoter(MetadataBytes.of(copy.lastIndex() + 1, plan.image()));
-        Exclusion.lift(quorum.getParent());
+        copy.resetToSingleVoter(MetadataCodec.encode(copy.lastIndex() + 1, plan.image()));
+        Exclusion.clear(quorum.getParent());
         return backup;
     }
 

@@ -33,8 +33,8 @@ public record RecoveryPlan(ClusterImage image, int partitions, List<Offline> off
     static RecoveryPlan of(ClusterImage last, int survivor) {
         // Fence all nodes at once, including the survivor. Fenced one by one, the survivor would leave each ISR to the
         // lost nodes.
-        Controller controller = new Controller(last, 0, LeaseTimes.STANDARD, 0);
-        ClusterImage fenced = last.with(controller.onTime(2 * LeaseTimes.STANDARD.granted()).records());
+        Controller controller = new Controller(last, 0, LeaseTimes.DEFAULT, 0);
+        ClusterImage fenced = last.with(controller.fenceExpired(2 * LeaseTimes.DEFAULT.sessionTimeout()).records());
         List<MetadataRecord> skips = new ArrayList<>();
         skips.add(new MetadataRecord.NodeEpochsCounted(fenced.nodes().lastEpoch() + SKIPPED_EPOCHS));
         skips.add(new MetadataRecord.ProducerIdsTaken(fenced.nextProducerId() + SKIPPED_PRODUCER_IDS));

@@ -1,7 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.log.file.DurableFile;
-import io.millrace.broker.peer.Recognition;
+import io.millrace.broker.peer.PeerAuthenticator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ public final class Rejoin {
 
     /** Returns whether the node has been a cluster member. */
     public static boolean isPossible(Path quorum) {
-        return Files.exists(quorum) || Membership.isRecorded(quorum) || isPending(quorum);
+        return Files.exists(quorum) || MembershipMarker.isRecorded(quorum) || isPending(quorum);
     }
 
     /**
@@ -29,13 +29,13 @@ public final class Rejoin {
      */
     public static Optional<Path> prepare(Path quorum, long wallMillis) throws IOException {
         DurableFile.replace(marker(quorum), "");
-        Optional<Path> kept = Optional.empty();
+        Optional<Path> backup = Optional.empty();
         if (Files.exists(quorum)) {
-            kept = Optional.of(Files.move(quorum, Recovery.backupOf(quorum, wallMillis), StandardCopyOption.ATOMIC_MOVE));
+            backup = Optional.of(Files.move(quorum, Recovery.backupOf(quorum, wallMillis), StandardCopyOption.ATOMIC_MOVE));
         }
         DurableFile.syncFolder(quorum.getParent());
-        Exclusion.lift(quorum.getParent());
-        return kept;
+        Exclusion.clear(quorum.getParent());
+        return backup;
     }
 
     /** Returns whether a rejoin was prepared and the node has not registered since. */
@@ -44,20 +44,20 @@ public final class Rejoin {
     }
 
     /** @throws IllegalStateException if no address is given, or the node's data does not belong to that cluster */
-    public static Joining ask(Path quorum, String clusterId, Optional<String> join, Recognition recognition) {
+    public static ClusterJoin request(Path quorum, String clusterId, Optional<String> join, PeerAuthenticator authenticator) {
         String address = join.orElseThrow(() -> new IllegalStateException("this node must rejoin cluster " + clusterId
                 + "; start it with --join and the address of a running node"));
-        Joining joining = Joining.ask(address, recognition);
+        ClusterJoin result = ClusterJoin.request(address, authenticator);
         Lineage own = Lineage.read(quorum.getParent(), clusterId);
-        if (!own.leadsTo(joining.lineage())) {
-            throw new IllegalStateException("cannot rejoin " + address + ": it belongs to cluster " + joining.lineage().name()
+        if (!own.isAncestorOf(result.lineage())) {
+            throw new IllegalStateException("cannot rejoin " + address + ": it belongs to cluster " + result.lineage().name()
                     + ", but this node's data belongs to " + own.name() + "; join another node, or start this one with"
                     + " an empty data directory");
         }
-        return joining;
+        return result;
     }
 
-    static void done(Path quorum) {
+    static void complete(Path quorum) {
         try {
             if (Files.deleteIfExists(marker(quorum))) {
                 DurableFile.syncFolder(quorum.getParent());

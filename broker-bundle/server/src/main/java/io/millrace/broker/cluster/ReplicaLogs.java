@@ -30,12 +30,12 @@ final class ReplicaLogs {
         CompletableFuture<Map<PartitionId, ReplicaLogInfo>> describe(int node, List<PartitionId> partitions);
     }
 
-    private final ClusterImage asked;
+    private final ClusterImage fetchImage;
     private final Map<PartitionId, Map<Integer, ReplicaLogInfo>> logs = new HashMap<>();
     private boolean complete;
 
-    private ReplicaLogs(ClusterImage asked) {
-        this.asked = asked;
+    private ReplicaLogs(ClusterImage fetchImage) {
+        this.fetchImage = fetchImage;
     }
 
     /**
@@ -56,11 +56,11 @@ final class ReplicaLogs {
             if (attempt > 0) {
                 Thread.sleep(RETRY_MILLIS);
             }
-            Map<Integer, CompletableFuture<Map<PartitionId, ReplicaLogInfo>>> answers = new HashMap<>();
-            missing.forEach((node, those) -> answers.put(node, source.describe(node, those)));
-            answers.forEach((node, answer) -> {
+            Map<Integer, CompletableFuture<Map<PartitionId, ReplicaLogInfo>>> responses = new HashMap<>();
+            missing.forEach((node, ids) -> responses.put(node, source.describe(node, ids)));
+            responses.forEach((node, response) -> {
                 try {
-                    answer.join().forEach((partition, log) -> logs.add(partition, node, log));
+                    response.join().forEach((partition, log) -> logs.add(partition, node, log));
                 } catch (CompletionException | CancellationException e) {
                     LOG.debug("cannot fetch log information from node {}: {}", node, e.toString());
                     unreachable.add(node);
@@ -74,7 +74,7 @@ final class ReplicaLogs {
         Map<Integer, List<PartitionId>> byNode = new HashMap<>();
         for (PartitionId partition : partitions) {
             for (int node : state(partition).replicas()) {
-                if (asked.nodes().isLive(node) && !logs.getOrDefault(partition, Map.of()).containsKey(node)) {
+                if (fetchImage.nodes().isLive(node) && !logs.getOrDefault(partition, Map.of()).containsKey(node)) {
                     byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(partition);
                 }
             }
@@ -89,7 +89,7 @@ final class ReplicaLogs {
     }
 
     private PartitionState state(PartitionId partition) {
-        return asked.partition(asked.topic(partition.topic()).orElseThrow(), partition.index());
+        return fetchImage.partition(fetchImage.topic(partition.topic()).orElseThrow(), partition.index());
     }
 
     /** Returns whether every live replica has responded. */
@@ -98,10 +98,10 @@ final class ReplicaLogs {
     }
 
     /** Returns whether the partition state and its replicas' registrations are unchanged since the fetch. */
-    boolean isCurrent(ClusterImage now, PartitionId partition) {
-        PartitionState then = state(partition);
-        return now.topic(partition.topic()).filter(topic -> now.partition(topic, partition.index()).equals(then)).isPresent()
-                && then.replicas().stream().allMatch(node -> now.nodes().node(node).equals(asked.nodes().node(node)));
+    boolean isCurrent(ClusterImage latest, PartitionId partition) {
+        PartitionState fetched = state(partition);
+        return latest.topic(partition.topic()).filter(topic -> latest.partition(topic, partition.index()).equals(fetched)).isPresent()
+                && fetched.replicas().stream().allMatch(node -> latest.nodes().node(node).equals(fetchImage.nodes().node(node)));
     }
 
     /** Returns the logs by node id. */

@@ -55,7 +55,7 @@ final class StartHistory {
     }
 
     /** Returns whether that log directory is known to be older than the data directory. */
-    boolean isOldCopy(Path logDirectory) throws IOException {
+    boolean isStaleCopy(Path logDirectory) throws IOException {
         String expected = stamped.get(logDirectory.toString());
         return expected != null && !lines(logDirectory.resolve(NAME)).contains(expected);
     }

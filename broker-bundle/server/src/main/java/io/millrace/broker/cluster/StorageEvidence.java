@@ -1,6 +1,6 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.control.StorageReport;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.PartitionLog;
@@ -24,7 +24,7 @@ public final class StorageEvidence {
     private final LogStore store;
     private final UnreportedLoss loss;
     private StartHistory history;
-    private Kept kept = Kept.ALL;
+    private LogCondition logCondition = LogCondition.CLEAN;
     private Set<TopicPartition> lost = Set.of();
     private StorageReport report = StorageReport.NONE;
 
@@ -40,7 +40,7 @@ public final class StorageEvidence {
         Set<TopicPartition> found = new HashSet<>(store.lostPartitions());
         try {
             for (Path logDirectory : store.onlineFolders()) {
-                if (history().isOldCopy(logDirectory)) {
+                if (history().isStaleCopy(logDirectory)) {
                     LOG.error("log directory {} is older than this node's last start, probably restored from a backup; its replicas"
                             + " will not lead before they have caught up with the others", logDirectory);
                     found.addAll(store.partitionsIn(logDirectory));
@@ -50,7 +50,7 @@ public final class StorageEvidence {
             throw new UncheckedIOException("cannot read the start history of the log directories: " + e, e);
         }
         lost = loss.record(found);
-        kept = loss.record(store.isAsClosed() ? Kept.ALL : Kept.DURABLE);
+        logCondition = loss.record(store.isAsClosed() ? LogCondition.CLEAN : LogCondition.UNCLEAN);
     }
 
     /** Records that this process is about to register. Durable on return. */
@@ -67,8 +67,8 @@ public final class StorageEvidence {
         report = StorageReport.NONE;
     }
 
-    synchronized Kept kept() {
-        return kept;
+    synchronized LogCondition logCondition() {
+        return logCondition;
     }
 
     synchronized StorageReport report() {

@@ -1,7 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.control.Registration;
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.control.StorageReport;
 import io.millrace.broker.metadata.MetadataRecord;
 import java.io.ByteArrayInputStream;
@@ -27,7 +27,7 @@ final class StorageReportCodec {
         StorageReport report = registration.storage();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(registration.kept().ordinal());
+            out.writeByte(registration.logCondition().ordinal());
             out.writeInt(report.incarnations().size());
             for (Uuid incarnation : report.incarnations()) {
                 out.writeLong(incarnation.getMostSignificantBits());
@@ -53,14 +53,14 @@ final class StorageReportCodec {
 
     private static Registration read(Registration base, DataInputStream in) {
         try {
-            Kept kept = Kept.values()[in.readByte()];
+            LogCondition logCondition = LogCondition.values()[in.readByte()];
             Set<Uuid> incarnations = new HashSet<>();
-            for (int left = in.readInt(); left > 0; left--) {
+            for (int remaining = in.readInt(); remaining > 0; remaining--) {
                 incarnations.add(new Uuid(in.readLong(), in.readLong()));
             }
             StorageReport report = new StorageReport(incarnations, partitions(in), partitions(in));
             return new Registration(base.node(), base.incarnation(), base.addresses(), base.rack(), base.logDirs(),
-                    base.features(), base.previousEpoch(), kept, report);
+                    base.features(), base.previousEpoch(), logCondition, report);
         } catch (IOException e) {
             throw new UncheckedIOException("the storage report of node " + base.node() + " is truncated", e);
         }
@@ -76,7 +76,7 @@ final class StorageReportCodec {
 
     private static Set<TopicPartition> partitions(DataInputStream in) throws IOException {
         Set<TopicPartition> partitions = new HashSet<>();
-        for (int left = in.readInt(); left > 0; left--) {
+        for (int remaining = in.readInt(); remaining > 0; remaining--) {
             partitions.add(new TopicPartition(in.readUTF(), in.readInt()));
         }
         return partitions;

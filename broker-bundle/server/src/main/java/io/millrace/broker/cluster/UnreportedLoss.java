@@ -1,6 +1,6 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.log.file.DurableFile;
 import io.millrace.broker.log.file.OffsetCheckpoint;
 import java.io.IOException;
@@ -36,17 +36,17 @@ public final class UnreportedLoss {
     }
 
     /** @return the worst of {@code found} and of what earlier starts found since the last {@link #reported} */
-    public Kept record(Kept found) {
+    public LogCondition record(LogCondition found) {
         try {
             switch (found) {
-                case LESS -> DurableFile.replace(lostRecords, "");
-                case DURABLE -> DurableFile.replace(uncleanShutdown, "");
-                case ALL -> {}
+                case DAMAGED -> DurableFile.replace(lostRecords, "");
+                case UNCLEAN -> DurableFile.replace(uncleanShutdown, "");
+                case CLEAN -> {}
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot record the result of log recovery in " + directory + ": " + e, e);
         }
-        return Files.exists(lostRecords) ? Kept.LESS : Files.exists(uncleanShutdown) ? Kept.DURABLE : Kept.ALL;
+        return Files.exists(lostRecords) ? LogCondition.DAMAGED : Files.exists(uncleanShutdown) ? LogCondition.UNCLEAN : LogCondition.CLEAN;
     }
 
     /**
@@ -67,7 +67,7 @@ public final class UnreportedLoss {
             }
         } catch (IOException e) {
             LOG.warn("cannot update {}, so all partitions count as incomplete: {}", lostPartitions.file(), e.toString());
-            record(Kept.LESS);
+            record(LogCondition.DAMAGED);
         }
         return Set.copyOf(all.keySet());
     }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 final class Voters {
 
     /** The controller retries at its next tick if the change is still needed. */
-    private static final long ASK_MILLIS = 100;
+    private static final long REQUEST_TIMEOUT_MILLIS = 100;
 
     enum Action {
         REMOVE,
@@ -30,12 +30,12 @@ final class Voters {
 
     private Voters() {}
 
-    static int wanted(int members) {
+    static int targetCount(int members) {
         return members < 3 ? 1 : members < 5 ? 3 : 5;
     }
 
     /** Requests the next membership change that the metadata calls for. Does not block. */
-    static void reconcile(Quorum quorum, Supplier<ClusterNodes> newest) {
+    static void reconcile(Quorum quorum, Supplier<ClusterNodes> latest) {
         // Only the leader may decide. Another node may know members whose registrations it has not applied yet, for
         // example during startup.
         if (!quorum.isLeader()) {
@@ -44,12 +44,12 @@ final class Voters {
         // Read the members first: a node registers before it is added, so a new member is never mistaken for a removed
         // one.
         List<Member> members = quorum.members();
-        ClusterNodes nodes = newest.get();
+        ClusterNodes nodes = latest.get();
         next(members, node -> nodes.node(node).isPresent(), nodes::isLive)
-                .ifPresent(change -> ask(quorum, change).orTimeout(ASK_MILLIS, TimeUnit.MILLISECONDS));
+                .ifPresent(change -> request(quorum, change).orTimeout(REQUEST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
     }
 
-    private static CompletableFuture<Void> ask(Quorum quorum, Change change) {
+    private static CompletableFuture<Void> request(Quorum quorum, Change change) {
         Member member = change.member();
         return switch (change.action()) {
             case REMOVE -> quorum.removeMember(member.node());
@@ -60,7 +60,7 @@ final class Voters {
 
     static boolean areSettledWithout(int node, List<Member> members) {
         return members.stream().noneMatch(member -> member.node() == node)
-                && members.stream().filter(Member::isVoter).count() <= wanted(members.size());
+                && members.stream().filter(Member::isVoter).count() <= targetCount(members.size());
     }
 
     /** Returns the next change; empty if none is needed, or no live learner can be promoted. */
@@ -70,13 +70,13 @@ final class Voters {
             return Optional.of(new Change(Action.REMOVE, removed.get()));
         }
         List<Member> voters = members.stream().filter(Member::isVoter).toList();
-        if (voters.size() > wanted(members.size())) {
+        if (voters.size() > targetCount(members.size())) {
             return voters.stream()
                     .max(Comparator.comparing((Member voter) -> !live.test(voter.node())).thenComparing(Member::node))
                     .map(voter -> new Change(Action.DEMOTE, voter));
         }
         return members.stream()
-                .filter(member -> voters.size() < wanted(members.size()) && !member.isVoter() && live.test(member.node()))
+                .filter(member -> voters.size() < targetCount(members.size()) && !member.isVoter() && live.test(member.node()))
                 .findFirst()
                 .map(learner -> new Change(Action.PROMOTE, learner));
     }

@@ -39,7 +39,7 @@ public final class Controller {
      */
     private final Map<Integer, Long> fencedAt = new HashMap<>();
     /** Nodes from which this controller has had a heartbeat. */
-    private final Set<Integer> heard = new HashSet<>();
+    private final Set<Integer> heartbeatSeen = new HashSet<>();
     /** Nodes that have asked to register while the image still shows their former process as running. */
     private final Set<Integer> restarting = new HashSet<>();
     /** Incarnations that a later registration has listed as its predecessors. Their requests are stale. */
@@ -59,13 +59,13 @@ public final class Controller {
     }
 
     /** Advances to the image that is committed up to that index. */
-    public void follow(ClusterImage next, long nextIndex) {
+    public void onCommit(ClusterImage next, long nextIndex) {
         for (NodeImage node : next.nodes().all()) {
             if (node.fenced() && image.nodes().node(node.id()).filter(before -> before.fenced() && before.epoch() == node.epoch()).isEmpty()) {
                 fencedAt.put(node.id(), nextIndex);
             }
         }
-        leases = leases.of(next.nodes().live());
+        leases = leases.retaining(next.nodes().live());
         restarting.retainAll(next.nodes().live());
         image = next;
     }
@@ -76,51 +76,51 @@ public final class Controller {
 
     /** Returns when the next lease expires, and {@link #fenceExpired} has work to do. */
     public long nextDeadline() {
-        return leases.nextEnd();
+        return leases.nextExpiry();
     }
 
     /** Broker fencing: fences the nodes whose leases have expired. */
-    public Decision onTime(long now) {
+    public Decision fenceExpired(long now) {
         // The previous controller's last decision may have unfenced a node.
         leases = leases.withNew(image.nodes().live(), now);
-        List<Integer> silent = leases.expired(now);
-        return Decision.done(silent.isEmpty() ? List.of() : fenced(silent));
+        List<Integer> expired = leases.expired(now);
+        return Decision.accepted(expired.isEmpty() ? List.of() : fenceRecords(expired));
     }
 
     /** Fences a node without waiting for its lease to expire, because its process is dead or shutting down. */
-    public Decision gone(int node, long epoch) {
+    public Decision fenceBroker(int node, long epoch) {
         if (!image.nodes().isLive(node, epoch)) {
-            return Decision.done(List.of());
+            return Decision.accepted(List.of());
         }
-        return Decision.done(fenced(List.of(node)));
+        return Decision.accepted(fenceRecords(List.of(node)));
     }
 
     /**
      * Renews the node's lease, and unfences the node once it has caught up. The response grants a lease if the node is
      * unfenced after the decision's records are applied.
      */
-    public Decision heartbeat(Heartbeat beat, long now) {
-        NodeImage node = image.nodes().node(beat.node()).orElse(null);
+    public Decision heartbeat(Heartbeat heartbeat, long now) {
+        NodeImage node = image.nodes().node(heartbeat.node()).orElse(null);
         if (node == null) {
-            return Decision.refused(Errors.BROKER_ID_NOT_REGISTERED);
+            return Decision.rejected(Errors.BROKER_ID_NOT_REGISTERED);
         }
-        if (node.epoch() != beat.epoch()) {
-            return Decision.refused(Errors.STALE_BROKER_EPOCH);
+        if (node.epoch() != heartbeat.epoch()) {
+            return Decision.rejected(Errors.STALE_BROKER_EPOCH);
         }
-        heard.add(beat.node());
-        restarting.remove(beat.node());
+        heartbeatSeen.add(heartbeat.node());
+        restarting.remove(heartbeat.node());
         if (!node.fenced()) {
-            leases = leases.renewed(beat.node(), now);
-            return Decision.done(List.of());
+            leases = leases.renewed(heartbeat.node(), now);
+            return Decision.accepted(List.of());
         }
-        if (beat.applied() < fencedAt.getOrDefault(beat.node(), firstIndex)) {
-            return Decision.done(List.of());
+        if (heartbeat.appliedIndex() < fencedAt.getOrDefault(heartbeat.node(), firstIndex)) {
+            return Decision.accepted(List.of());
         }
-        leases = leases.renewed(beat.node(), now);
+        leases = leases.renewed(heartbeat.node(), now);
         List<MetadataRecord> records = new ArrayList<>();
-        records.add(new MetadataRecord.NodeFenced(beat.node(), false));
-        records.addAll(settled(id -> id == beat.node() || image.nodes().isLive(id)));
-        return Decision.done(records);
+        records.add(new MetadataRecord.NodeFenced(heartbeat.node(), false));
+        records.addAll(electLeaders(id -> id == heartbeat.node() || image.nodes().isLive(id)));
+        return Decision.accepted(records);
     }
 
     /**
@@ -131,81 +131,81 @@ public final class Controller {
      *     lease, {@code UNSUPPORTED_VERSION} if its release is too old, {@code INVALID_REGISTRATION} if it has been
      *     replaced, or {@code NOT_CONTROLLER} if it must retry
      */
-    public Decision register(Registration asked, long now) {
-        NodeImage before = image.nodes().node(asked.node()).orElse(null);
-        if (before != null && before.incarnation().equals(asked.incarnation())) {
+    public Decision register(Registration registration, long now) {
+        NodeImage before = image.nodes().node(registration.node()).orElse(null);
+        if (before != null && before.incarnation().equals(registration.incarnation())) {
             // A retry after a lost response.
-            return Decision.done(List.of());
+            return Decision.accepted(List.of());
         }
-        if (predecessors.contains(asked.incarnation())) {
-            return Decision.refused(Errors.STALE_BROKER_EPOCH);
+        if (predecessors.contains(registration.incarnation())) {
+            return Decision.rejected(Errors.STALE_BROKER_EPOCH);
         }
-        if (MetadataVersion.supportedBy(asked.features()) < image.nodes().metadataVersion()) {
-            return Decision.refused(Errors.UNSUPPORTED_VERSION);
+        if (MetadataVersion.supportedBy(registration.features()) < image.nodes().metadataVersion()) {
+            return Decision.rejected(Errors.UNSUPPORTED_VERSION);
         }
-        if (NodeRemoval.isReplaced(image, asked)) {
-            return Decision.refused(Errors.INVALID_REGISTRATION);
+        if (NodeRemoval.isReplaced(image, registration)) {
+            return Decision.rejected(Errors.INVALID_REGISTRATION);
         }
         // Only one process at a time uses a data directory, so a process that knows the last broker epoch succeeds the
         // one that held it. Any other request may come from a second node with that id, or be a stale message. It is
         // rejected while the lease is valid, because the holder may still be leading partitions.
-        boolean isSuccessor = before == null || before.epoch() == asked.previousEpoch();
-        if (!isSuccessor && leases.isValid(asked.node(), now)) {
-            return Decision.refused(Errors.DUPLICATE_BROKER_REGISTRATION);
+        boolean isSuccessor = before == null || before.epoch() == registration.previousEpoch();
+        if (!isSuccessor && leases.isValid(registration.node(), now)) {
+            return Decision.rejected(Errors.DUPLICATE_BROKER_REGISTRATION);
         }
         List<MetadataRecord> records = new ArrayList<>();
-        if (image.nodes().isLive(asked.node())) {
-            restarting.add(asked.node());
+        if (image.nodes().isLive(registration.node())) {
+            restarting.add(registration.node());
             // After a full outage the image shows all nodes as running. Removed from the ISR one by one, the first would count as lacking what the
             // others might have committed; fenced together, all of them stay eligible.
-            if (!image.nodes().live().stream().allMatch(node -> heard.contains(node) || restarting.contains(node))) {
-                return Decision.refused(Errors.NOT_CONTROLLER);
+            if (!image.nodes().live().stream().allMatch(node -> heartbeatSeen.contains(node) || restarting.contains(node))) {
+                return Decision.rejected(Errors.NOT_CONTROLLER);
             }
-            records.addAll(fenced(image.nodes().live().stream().filter(restarting::contains).toList()));
+            records.addAll(fenceRecords(image.nodes().live().stream().filter(restarting::contains).toList()));
         }
-        asked.storage().incarnations().stream().filter(id -> !id.equals(asked.incarnation())).forEach(predecessors::add);
+        registration.storage().incarnations().stream().filter(id -> !id.equals(registration.incarnation())).forEach(predecessors::add);
         ClusterImage stopped = image.with(records);
-        records.add(new MetadataRecord.NodeRegistered(asked.node(), image.nodes().lastEpoch() + 1, asked.incarnation(), asked.addresses(), asked.rack(),
-                asked.logDirs(), asked.features()));
-        RestartedNode restarted = new RestartedNode(image, asked);
+        records.add(new MetadataRecord.NodeRegistered(registration.node(), image.nodes().lastEpoch() + 1, registration.incarnation(), registration.addresses(), registration.rack(),
+                registration.logDirs(), registration.features()));
+        RestartedNode restarted = new RestartedNode(image, registration);
         for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = stopped.partition(topic, index);
-                Election election = new Election(stopped.nodes()::isLive, Replication.minIsr(image, topic, state.established()));
+                LeaderElection election = new LeaderElection(stopped.nodes()::isLive, Replication.minIsr(image, topic, state.establishedReplicaCount()));
                 PartitionState next = restarted.apply(election, topic, index, state);
                 if (!next.equals(state)) {
                     records.add(new MetadataRecord.PartitionSet(topic.id(), index, next));
                 }
             }
         }
-        return Decision.done(records);
+        return Decision.accepted(records);
     }
 
     /** Returns whether the node's data directory predates its last registration, as after a restore from a backup. */
-    public boolean isRestored(Registration asked) {
-        return new RestartedNode(image, asked).isRestored();
+    public boolean isRestored(Registration registration) {
+        return new RestartedNode(image, registration).isRestored();
     }
 
     /** Handles a leader's request to shrink or expand the ISR. */
-    public Decision alter(IsrWish wish) {
-        return IsrChange.decide(image, wish);
+    public Decision alterIsr(IsrChangeRequest request) {
+        return IsrChange.decide(image, request);
     }
 
-    private List<MetadataRecord> fenced(List<Integer> gone) {
+    private List<MetadataRecord> fenceRecords(List<Integer> nodes) {
         List<MetadataRecord> records = new ArrayList<>();
-        for (int node : gone) {
+        for (int node : nodes) {
             records.add(new MetadataRecord.NodeFenced(node, true));
         }
-        records.addAll(settled(id -> !gone.contains(id) && image.nodes().isLive(id)));
+        records.addAll(electLeaders(id -> !nodes.contains(id) && image.nodes().isLive(id)));
         return records;
     }
 
-    private List<MetadataRecord> settled(IntPredicate live) {
+    private List<MetadataRecord> electLeaders(IntPredicate live) {
         List<MetadataRecord> records = new ArrayList<>();
         for (TopicImage topic : image.topics()) {
             for (int partition = 0; partition < topic.partitions(); partition++) {
                 PartitionState state = image.partition(topic, partition);
-                PartitionState next = new Election(live, Replication.minIsr(image, topic, state.established())).settled(state);
+                PartitionState next = new LeaderElection(live, Replication.minIsr(image, topic, state.establishedReplicaCount())).elect(state);
                 if (!next.equals(state)) {
                     records.add(new MetadataRecord.PartitionSet(topic.id(), partition, next));
                 }

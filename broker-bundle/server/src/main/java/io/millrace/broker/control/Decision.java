@@ -12,11 +12,11 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record Decision(Errors error, List<MetadataRecord> records) {
 
-    static Decision refused(Errors error) {
+    static Decision rejected(Errors error) {
         return new Decision(error, List.of());
     }
 
-    static Decision done(List<MetadataRecord> records) {
+    static Decision accepted(List<MetadataRecord> records) {
         return new Decision(Errors.NONE, records);
     }
 }

@@ -19,44 +19,44 @@ public final class IsrChange {
     private IsrChange() {
     }
 
-    public static Decision decide(ClusterImage image, IsrWish wish) {
-        Optional<TopicImage> topic = image.topic(wish.topic());
+    public static Decision decide(ClusterImage image, IsrChangeRequest request) {
+        Optional<TopicImage> topic = image.topic(request.topic());
         if (topic.isEmpty()) {
-            return Decision.refused(Errors.UNKNOWN_TOPIC_ID);
+            return Decision.rejected(Errors.UNKNOWN_TOPIC_ID);
         }
-        if (wish.index() < 0 || wish.index() >= topic.get().partitions()) {
-            return Decision.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        if (request.index() < 0 || request.index() >= topic.get().partitions()) {
+            return Decision.rejected(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
-        PartitionState state = image.partition(topic.get(), wish.index());
-        Errors error = check(state, image.nodes(), wish);
+        PartitionState state = image.partition(topic.get(), request.index());
+        Errors error = check(state, image.nodes(), request);
         if (error != Errors.NONE) {
-            return Decision.refused(error);
+            return Decision.rejected(error);
         }
-        int minIsr = Replication.minIsr(image, topic.get(), state.established());
-        List<Integer> inSync = state.replicas().stream().filter(wish.isr()::containsKey).toList();
+        int minIsr = Replication.minIsr(image, topic.get(), state.establishedReplicaCount());
+        List<Integer> isr = state.replicas().stream().filter(request.isr()::containsKey).toList();
         // Bump the partition epoch even if the ISR is unchanged, so that an earlier request still in flight is
         // rejected.
-        return Decision.done(List.of(new MetadataRecord.PartitionSet(wish.topic(), wish.index(),
-                new Election(image.nodes()::isLive, minIsr).withIsr(state, inSync))));
+        return Decision.accepted(List.of(new MetadataRecord.PartitionSet(request.topic(), request.index(),
+                new LeaderElection(image.nodes()::isLive, minIsr).shrinkOrExpandIsr(state, isr))));
     }
 
-    private static Errors check(PartitionState state, ClusterNodes nodes, IsrWish wish) {
-        if (!nodes.isLive(wish.leader(), wish.leaderNodeEpoch())) {
+    private static Errors check(PartitionState state, ClusterNodes nodes, IsrChangeRequest request) {
+        if (!nodes.isLive(request.leader(), request.leaderBrokerEpoch())) {
             return Errors.STALE_BROKER_EPOCH;
         }
-        if (wish.leaderEpoch() < state.leaderEpoch()) {
+        if (request.leaderEpoch() < state.leaderEpoch()) {
             return Errors.FENCED_LEADER_EPOCH;
         }
-        if (wish.leaderEpoch() > state.leaderEpoch() || wish.partitionEpoch() > state.partitionEpoch()) {
+        if (request.leaderEpoch() > state.leaderEpoch() || request.partitionEpoch() > state.partitionEpoch()) {
             // The leader has seen newer metadata than this controller, so there is a newer controller.
             return Errors.NOT_CONTROLLER;
         }
-        if (wish.partitionEpoch() < state.partitionEpoch()) {
+        if (request.partitionEpoch() < state.partitionEpoch()) {
             return Errors.INVALID_UPDATE_VERSION;
         }
-        if (wish.leader() != state.leader() || !wish.isr().containsKey(wish.leader()) || !state.replicas().containsAll(wish.isr().keySet())) {
+        if (request.leader() != state.leader() || !request.isr().containsKey(request.leader()) || !state.replicas().containsAll(request.isr().keySet())) {
             return Errors.INVALID_REQUEST;
         }
-        return wish.isr().entrySet().stream().allMatch(member -> nodes.isLive(member.getKey(), member.getValue())) ? Errors.NONE : Errors.INELIGIBLE_REPLICA;
+        return request.isr().entrySet().stream().allMatch(member -> nodes.isLive(member.getKey(), member.getValue())) ? Errors.NONE : Errors.INELIGIBLE_REPLICA;
     }
 }

@@ -8,13 +8,13 @@ package io.millrace.broker.control;
  * @param sessionTimeout the controller fences a node this long after it received the last heartbeat. Longer than
  *     {@code selfFenceTimeout}, so that a leader has stopped before another replaces it
  */
-public record LeaseTimes(long heartbeat, long own, long granted) {
+public record LeaseTimes(long heartbeatInterval, long selfFenceTimeout, long sessionTimeout) {
 
-    public static final LeaseTimes STANDARD = new LeaseTimes(400, 1_500, 2_000);
+    public static final LeaseTimes DEFAULT = new LeaseTimes(400, 1_500, 2_000);
 
     public LeaseTimes {
-        if (heartbeat < 1 || own <= heartbeat || granted <= own) {
-            throw new IllegalArgumentException("invalid lease times: heartbeat interval " + heartbeat + " ms, self-fence timeout " + own + " ms, session timeout " + granted
+        if (heartbeatInterval < 1 || selfFenceTimeout <= heartbeatInterval || sessionTimeout <= selfFenceTimeout) {
+            throw new IllegalArgumentException("invalid lease times: heartbeat interval " + heartbeatInterval + " ms, self-fence timeout " + selfFenceTimeout + " ms, session timeout " + sessionTimeout
                     + " ms; each must be longer than the one before");
         }
     }

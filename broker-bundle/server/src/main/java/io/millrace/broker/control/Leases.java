@@ -10,11 +10,11 @@ final class Leases {
 
     private final LeaseTimes times;
     /** The expiry times, in milliseconds on the controller's clock. */
-    private final TreeMap<Integer, Long> ends;
+    private final TreeMap<Integer, Long> expiries;
 
-    private Leases(LeaseTimes times, TreeMap<Integer, Long> ends) {
+    private Leases(LeaseTimes times, TreeMap<Integer, Long> expiries) {
         this.times = times;
-        this.ends = ends;
+        this.expiries = expiries;
     }
 
     /** A new controller does not know when the last heartbeats arrived, so it grants each node a full lease. */
@@ -24,34 +24,34 @@ final class Leases {
 
     /** Adds a full lease for each of these nodes that has none. */
     Leases withNew(Collection<Integer> nodes, long now) {
-        TreeMap<Integer, Long> more = new TreeMap<>(ends);
-        nodes.forEach(node -> more.putIfAbsent(node, now + times.granted()));
-        return new Leases(times, more);
+        TreeMap<Integer, Long> copy = new TreeMap<>(expiries);
+        nodes.forEach(node -> copy.putIfAbsent(node, now + times.sessionTimeout()));
+        return new Leases(times, copy);
     }
 
     Leases renewed(int node, long now) {
-        TreeMap<Integer, Long> changed = new TreeMap<>(ends);
-        changed.put(node, now + times.granted());
+        TreeMap<Integer, Long> changed = new TreeMap<>(expiries);
+        changed.put(node, now + times.sessionTimeout());
         return new Leases(times, changed);
     }
 
     /** Retains only the leases of these nodes. */
-    Leases of(Collection<Integer> nodes) {
-        TreeMap<Integer, Long> fewer = new TreeMap<>(ends);
-        fewer.keySet().retainAll(nodes);
-        return new Leases(times, fewer);
+    Leases retaining(Collection<Integer> nodes) {
+        TreeMap<Integer, Long> copy = new TreeMap<>(expiries);
+        copy.keySet().retainAll(nodes);
+        return new Leases(times, copy);
     }
 
     boolean isValid(int node, long now) {
-        return ends.getOrDefault(node, Long.MIN_VALUE) > now;
+        return expiries.getOrDefault(node, Long.MIN_VALUE) > now;
     }
 
     List<Integer> expired(long now) {
-        return ends.entrySet().stream().filter(lease -> lease.getValue() <= now).map(Map.Entry::getKey).toList();
+        return expiries.entrySet().stream().filter(lease -> lease.getValue() <= now).map(Map.Entry::getKey).toList();
     }
 
     /** Returns the next expiry time; {@link Long#MAX_VALUE} if there is no lease. */
-    long nextEnd() {
-        return ends.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
+    long nextExpiry() {
+        return expiries.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
     }
 }

@@ -49,10 +49,10 @@ public final class NodeRemoval {
     }
 
     /** Returns whether an unregistered node's disk returns under an id that now belongs to another node. */
-    static boolean isReplaced(ClusterImage image, Registration asked) {
-        List<Uuid> current = image.nodes().node(asked.node()).map(NodeImage::logDirs).orElse(asked.logDirs());
-        return asked.logDirs().stream().noneMatch(current::contains)
-                && asked.logDirs().stream().anyMatch(id -> image.values().of(REMOVED_DIRECTORY).containsKey(id.toString()));
+    static boolean isReplaced(ClusterImage image, Registration registration) {
+        List<Uuid> current = image.nodes().node(registration.node()).map(NodeImage::logDirs).orElse(registration.logDirs());
+        return registration.logDirs().stream().noneMatch(current::contains)
+                && registration.logDirs().stream().anyMatch(id -> image.values().of(REMOVED_DIRECTORY).containsKey(id.toString()));
     }
 
     private static void requireOtherCopy(PartitionState state, int node, String partition) {
@@ -67,11 +67,11 @@ public final class NodeRemoval {
 
     /** @param replaced whether the id stays in the assignment, for {@link ReplicaReplacement} */
     private static PartitionState without(PartitionState state, int node, boolean replaced) {
-        PartitionState ineligible = state.withIsr(but(state.isr(), node), but(state.elr(), node)).withLastKnownElr(but(state.lastKnownElr(), node));
-        return replaced ? ineligible : ineligible.withReplicas(but(state.replicas(), node), but(state.adding(), node), but(state.removing(), node));
+        PartitionState ineligible = state.withIsr(except(state.isr(), node), except(state.elr(), node)).withLastKnownElr(except(state.lastKnownElr(), node));
+        return replaced ? ineligible : ineligible.withReplicas(except(state.replicas(), node), except(state.adding(), node), except(state.removing(), node));
     }
 
-    private static List<Integer> but(List<Integer> nodes, int gone) {
-        return nodes.stream().filter(node -> node != gone).toList();
+    private static List<Integer> except(List<Integer> nodes, int removed) {
+        return nodes.stream().filter(node -> node != removed).toList();
     }
 }

@@ -43,7 +43,7 @@ public final class PartitionInvariants {
                 PartitionState proposed = after.partition(topic, partition.index());
                 PartitionState previous = state(before, partition).orElseThrow();
                 PartitionState next =
-                        enforce(previous, proposed, Replication.minIsr(after, topic, proposed.established()));
+                        enforce(previous, proposed, Replication.minIsr(after, topic, proposed.establishedReplicaCount()));
                 if (!next.equals(proposed)) {
                     corrected.add(new PartitionSet(topic.id(), partition.index(), next));
                 }
@@ -58,7 +58,7 @@ public final class PartitionInvariants {
             next = next.withIsr(next.isr(), List.of()).withLastKnownElr(List.of());
         }
         if (!next.replicas().containsAll(previous.replicas()) && next.leaderEpoch() == previous.leaderEpoch()) {
-            next = next.ledBy(next.leader(), next.isr(), next.elr());
+            next = next.withLeader(next.leader(), next.isr(), next.elr());
         }
         return next;
     }

@@ -17,8 +17,8 @@ public final class PreferredLeaders {
     /** Returns the state with the preferred replica as leader; empty if it already is, or cannot be. */
     public static Optional<PartitionState> elected(ClusterImage image, PartitionState state) {
         int preferred = state.replicas().getFirst();
-        boolean can = state.hasLeader() && state.leader() != preferred && state.isr().contains(preferred) && image.isLive(preferred);
-        return can ? Optional.of(state.ledBy(preferred, state.isr(), state.elr())) : Optional.empty();
+        boolean isEligible = state.hasLeader() && state.leader() != preferred && state.isr().contains(preferred) && image.isLive(preferred);
+        return isEligible ? Optional.of(state.withLeader(preferred, state.isr(), state.elr())) : Optional.empty();
     }
 
     /** Returns the elections for all partitions in one batch. */

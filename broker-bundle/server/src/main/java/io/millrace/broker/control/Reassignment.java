@@ -38,12 +38,12 @@ public final class Reassignment {
         return state.withReplicas(all, adding, removing);
     }
 
-    public static boolean isUnderWay(PartitionState state) {
+    public static boolean isInProgress(PartitionState state) {
         return !state.adding().isEmpty() || !state.removing().isEmpty();
     }
 
     /** Returns the replication factor that the partition will have once any reassignment completes. */
-    public static int factor(PartitionState state) {
+    public static int targetFactor(PartitionState state) {
         return state.replicas().size() - state.removing().size();
     }
 
@@ -59,9 +59,9 @@ public final class Reassignment {
                 || original.stream().filter(node -> state.isr().contains(node) || state.elr().contains(node)).count()
                         < Replication.minIsr(image, topic, original.size());
         // If no replica is known to be complete, any of them may have the longest log.
-        List<Integer> stay = state.replicas().stream()
+        List<Integer> retained = state.replicas().stream()
                 .filter(node -> original.contains(node) || needed && (complete.isEmpty() || complete.contains(node))).toList();
-        return begin(state, stay, original);
+        return begin(state, retained, original);
     }
 
     /** Returns the records that complete the reassignments whose new replicas are in the ISR. */
@@ -70,27 +70,27 @@ public final class Reassignment {
         for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = image.partition(topic, index);
-                if (isUnderWay(state) && state.isr().containsAll(state.adding()) && state.hasLeader()) {
-                    complete(image, topic, state).ifPresent(next(records, topic, index));
+                if (isInProgress(state) && state.isr().containsAll(state.adding()) && state.hasLeader()) {
+                    complete(image, topic, state).ifPresent(addRecord(records, topic, index));
                 }
             }
         }
         return records;
     }
 
-    private static Consumer<PartitionState> next(List<MetadataRecord> records, TopicImage topic, int index) {
+    private static Consumer<PartitionState> addRecord(List<MetadataRecord> records, TopicImage topic, int index) {
         return state -> records.add(new MetadataRecord.PartitionSet(topic.id(), index, state));
     }
 
     private static Optional<PartitionState> complete(ClusterImage image, TopicImage topic, PartitionState state) {
-        List<Integer> stay = state.replicas().stream().filter(node -> !state.removing().contains(node)).toList();
-        List<Integer> inSync = state.isr().stream().filter(stay::contains).toList();
-        if (inSync.size() < Replication.minIsr(image, topic, stay.size())) {
+        List<Integer> retained = state.replicas().stream().filter(node -> !state.removing().contains(node)).toList();
+        List<Integer> isr = state.isr().stream().filter(retained::contains).toList();
+        if (isr.size() < Replication.minIsr(image, topic, retained.size())) {
             return Optional.empty();
         }
-        boolean stays = stay.contains(state.leader());
-        int leader = stays ? state.leader() : stay.stream().filter(inSync::contains).filter(image::isLive).findFirst().orElse(PartitionState.NO_LEADER);
-        PartitionState done = state.withReplicas(stay, List.of(), List.of());
-        return leader == PartitionState.NO_LEADER ? Optional.empty() : Optional.of(stays ? done : done.ledBy(leader, done.isr(), done.elr()));
+        boolean keepsLeader = retained.contains(state.leader());
+        int leader = keepsLeader ? state.leader() : retained.stream().filter(isr::contains).filter(image::isLive).findFirst().orElse(PartitionState.NO_LEADER);
+        PartitionState done = state.withReplicas(retained, List.of(), List.of());
+        return leader == PartitionState.NO_LEADER ? Optional.empty() : Optional.of(keepsLeader ? done : done.withLeader(leader, done.isr(), done.elr()));
     }
 }

@@ -13,24 +13,24 @@ import org.apache.kafka.common.Uuid;
  *     applies to all partitions except those that {@code storage} lists as lost
  */
 public record Registration(int node, Uuid incarnation, List<Address> addresses, String rack, List<Uuid> logDirs, Map<String, Short> features,
-        long previousEpoch, Kept kept, StorageReport storage) {
+        long previousEpoch, LogCondition logCondition, StorageReport storage) {
 
     /** Creates the registration of a release that sends no storage report. */
     public Registration(int node, Uuid incarnation, List<Address> addresses, String rack, List<Uuid> logDirs, Map<String, Short> features,
-            long previousEpoch, Kept kept) {
-        this(node, incarnation, addresses, rack, logDirs, features, previousEpoch, kept, StorageReport.NONE);
+            long previousEpoch, LogCondition logCondition) {
+        this(node, incarnation, addresses, rack, logDirs, features, previousEpoch, logCondition, StorageReport.NONE);
     }
 
     /** The condition of a node's logs after it stopped. The ordinals are sent in messages; do not reorder. */
-    public enum Kept {
+    public enum LogCondition {
         /** A clean shutdown: all records are present. */
-        ALL,
+        CLEAN,
         /**
          * An unclean shutdown (a kill or a power loss): the synced records are present. Records acknowledged with
          * {@code write.caching} may be lost.
          */
-        DURABLE,
+        UNCLEAN,
         /** A log was damaged, so even synced records are lost. */
-        LESS
+        DAMAGED
     }
 }

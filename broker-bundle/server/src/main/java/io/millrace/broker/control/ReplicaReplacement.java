@@ -14,7 +14,7 @@ import java.util.List;
  */
 public final class ReplicaReplacement {
 
-    private static final int AT_ONCE = 200;
+    private static final int BATCH_SIZE = 200;
 
     private ReplicaReplacement() {}
 
@@ -23,7 +23,7 @@ public final class ReplicaReplacement {
         List<MetadataRecord> records = new ArrayList<>();
         Placement placement = null;
         for (TopicImage topic : image.topics()) {
-            for (int index = 0; index < topic.partitions() && records.size() < AT_ONCE; index++) {
+            for (int index = 0; index < topic.partitions() && records.size() < BATCH_SIZE; index++) {
                 PartitionState state = image.partition(topic, index);
                 if (state.hasLeader() && hasVacancy(image, state)) {
                     placement = placement == null ? Placement.of(image) : placement;
@@ -48,16 +48,16 @@ public final class ReplicaReplacement {
 
     private static PartitionState replaced(ClusterImage image, TopicImage topic, int index, Placement placement) {
         PartitionState state = image.partition(topic, index);
-        List<Integer> wanted =
+        List<Integer> assigned =
                 state.replicas().stream().filter(node -> !state.removing().contains(node)).toList();
-        List<Integer> staying = wanted.stream().filter(node -> image.nodes().node(node).isPresent()).toList();
+        List<Integer> staying = assigned.stream().filter(node -> image.nodes().node(node).isPresent()).toList();
         List<Integer> target =
-                new ArrayList<>(placement.grown(staying.isEmpty() ? List.of(state.leader()) : staying, wanted.size()));
+                new ArrayList<>(placement.expand(staying.isEmpty() ? List.of(state.leader()) : staying, assigned.size()));
         if (target.size() == staying.size()) {
             return state;
         }
         // Unregistered replicas stay in the assignment until a node is available to replace them.
-        wanted.stream().filter(node -> !staying.contains(node)).limit(wanted.size() - target.size()).forEach(target::add);
+        assigned.stream().filter(node -> !staying.contains(node)).limit(assigned.size() - target.size()).forEach(target::add);
         return Reassignment.begin(image, topic, index, target);
     }
 }

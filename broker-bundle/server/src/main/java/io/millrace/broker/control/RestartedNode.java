@@ -1,6 +1,6 @@
 package io.millrace.broker.control;
 
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metadata.NodeImage;
@@ -46,38 +46,38 @@ final class RestartedNode {
     }
 
     /** Returns the partition's state after the registration. */
-    PartitionState apply(Election election, TopicImage topic, int index, PartitionState state) {
+    PartitionState apply(LeaderElection election, TopicImage topic, int index, PartitionState state) {
         int node = registration.node();
         if (!state.replicas().contains(node)) {
-            return election.settled(state);
+            return election.elect(state);
         }
         if (state.replicas().size() == 1) {
             // No other replica can have more, but the node's former disk may still exist.
-            return lostAllDirectories && hasLastKnownElr ? election.lost(state, node) : election.settled(state);
+            return lostAllDirectories && hasLastKnownElr ? election.electAfterDataLoss(state, node) : election.elect(state);
         }
-        return switch (kept(new TopicPartition(topic.name(), index))) {
-            case ALL -> election.settled(state);
-            case LESS -> election.lost(state, node);
-            case DURABLE -> {
+        return switch (logCondition(new TopicPartition(topic.name(), index))) {
+            case CLEAN -> election.elect(state);
+            case DAMAGED -> election.electAfterDataLoss(state, node);
+            case UNCLEAN -> {
                 if (hasLastKnownElr) {
-                    yield election.unverified(state, node);
+                    yield election.electAfterUncleanShutdown(state, node);
                 }
                 boolean writeCaching = Boolean.parseBoolean(topic.config().get("write.caching"));
-                yield writeCaching && registration.kept() == Kept.DURABLE
-                        ? election.lost(state, node)
-                        : election.settled(state);
+                yield writeCaching && registration.logCondition() == LogCondition.UNCLEAN
+                        ? election.electAfterDataLoss(state, node)
+                        : election.elect(state);
             }
         };
     }
 
-    private Kept kept(TopicPartition partition) {
+    private LogCondition logCondition(TopicPartition partition) {
         StorageReport storage = registration.storage();
         boolean present = storage.present().contains(partition);
         if (restored || lostAllDirectories || lostDirectory && !present || storage.lost().contains(partition)) {
-            return Kept.LESS;
+            return LogCondition.DAMAGED;
         }
         // A node may stop before it has created the log of a new partition, so a missing log proves no loss.
         boolean verified = present && !storage.incarnations().isEmpty();
-        return registration.kept() == Kept.ALL && !verified ? Kept.DURABLE : registration.kept();
+        return registration.logCondition() == LogCondition.CLEAN && !verified ? LogCondition.UNCLEAN : registration.logCondition();
     }
 }

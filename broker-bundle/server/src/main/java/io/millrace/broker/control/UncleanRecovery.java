@@ -22,7 +22,7 @@ public final class UncleanRecovery {
     /** Returns whether comparing logs could elect a leader now. */
     public static boolean isPossible(ClusterImage image, PartitionState state) {
         return !state.hasLeader()
-                && state.lastKnownElr().stream().filter(image.nodes()::isLive).count() >= witnesses(state);
+                && state.lastKnownElr().stream().filter(image.nodes()::isLive).count() >= requiredLogs(state);
     }
 
     /**
@@ -37,7 +37,7 @@ public final class UncleanRecovery {
         }
         return leader(state, current(image, state, logs))
                 .<MetadataRecord>map(leader ->
-                        new MetadataRecord.PartitionSet(topic.id(), index, state.ledBy(leader, List.of(leader), state.elr())))
+                        new MetadataRecord.PartitionSet(topic.id(), index, state.withLeader(leader, List.of(leader), state.elr())))
                 .stream()
                 .toList();
     }
@@ -46,7 +46,7 @@ public final class UncleanRecovery {
         List<Integer> described = state.replicas().stream().filter(logs::containsKey).toList();
         List<Integer> compared = described.stream().filter(state.lastKnownElr()::contains).toList();
         boolean writeCaching = compared.stream().anyMatch(node -> logs.get(node).writeCaching());
-        if (compared.size() < (writeCaching ? state.presumedComplete().size() : witnesses(state))) {
+        if (compared.size() < (writeCaching ? state.presumedComplete().size() : requiredLogs(state))) {
             return Optional.empty();
         }
         // A later epoch alone proves nothing: its records may have been replaced by committed ones of an earlier epoch.
@@ -55,18 +55,18 @@ public final class UncleanRecovery {
                         .allMatch(other -> logs.get(node).contains(other, other.highWatermark())))
                 .thenComparing(node -> !logs.get(node).damaged())
                 .thenComparing(byLength(logs));
-        return first(compared, order).map(best -> {
+        return best(compared, order).map(best -> {
             ReplicaLogInfo log = logs.get(best);
             // A replica that had left the ISR leads only if it has all of that log, and more.
             List<Integer> longer = described.stream()
                     .filter(node -> !logs.get(node).damaged() && logs.get(node).endOffset() > log.endOffset())
                     .filter(node -> logs.get(node).contains(log, log.endOffset()))
                     .toList();
-            return first(longer, byLength(logs)).orElse(best);
+            return best(longer, byLength(logs)).orElse(best);
         });
     }
 
-    private static int witnesses(PartitionState state) {
+    private static int requiredLogs(PartitionState state) {
         return Math.clamp(state.presumedComplete().size(), 1, 2);
     }
 
@@ -84,7 +84,7 @@ public final class UncleanRecovery {
     }
 
     /** Returns the greatest node in that order. Ties go to the first, which is the preferred replica. */
-    static Optional<Integer> first(List<Integer> nodes, Comparator<Integer> order) {
+    static Optional<Integer> best(List<Integer> nodes, Comparator<Integer> order) {
         return nodes.stream().reduce((best, next) -> order.compare(next, best) > 0 ? next : best);
     }
 }

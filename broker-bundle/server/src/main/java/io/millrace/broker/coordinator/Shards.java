@@ -88,7 +88,7 @@ public final class Shards<M extends StateMachine> {
         }
 
         @Override
-        public void began(LedPartition led) {
+        public void onElected(LedPartition led) {
             TopicPartition partition = led.log().topicPartition();
             if (!contains(partition)) {
                 return;
@@ -108,7 +108,7 @@ public final class Shards<M extends StateMachine> {
         }
 
         @Override
-        public void ended(LedPartition led) {
+        public void onResigned(LedPartition led) {
             TopicPartition partition = led.log().topicPartition();
             if (contains(partition)) {
                 CompletableFuture<Shard<M>> loading = shards.remove(partition.partition());

@@ -75,7 +75,7 @@ final class AlterPartitionReassignments implements Handler {
     private List<MetadataRecord> records(ClusterImage image, TopicImage topic, ReassignablePartition partition, boolean anyFactor) {
         MetadataRecord set = new MetadataRecord.PartitionSet(topic.id(), partition.partitionIndex(), next(image, topic, partition, anyFactor));
         // Otherwise the controller would add the replicas back that the operator has just removed.
-        boolean fewer = partition.replicas() != null && partition.replicas().size() < Replication.factor(image.nodes().all().size());
+        boolean fewer = partition.replicas() != null && partition.replicas().size() < Replication.defaultFactor(image.nodes().all().size());
         return fewer && image.followsNodes(topic) ? List.of(new MetadataRecord.ReplicationFixed(topic.id()), set) : List.of(set);
     }
 
@@ -83,19 +83,19 @@ final class AlterPartitionReassignments implements Handler {
         String topic = topicImage.name();
         PartitionState state = image.partition(topicImage, partition.partitionIndex());
         if (partition.replicas() == null) {
-            if (!Reassignment.isUnderWay(state)) {
+            if (!Reassignment.isInProgress(state)) {
                 throw Errors.NO_REASSIGNMENT_IN_PROGRESS.exception();
             }
             return Reassignment.cancelled(image, topicImage, partition.partitionIndex());
         }
-        if (partition.replicas().equals(state.replicas()) && !Reassignment.isUnderWay(state)) {
+        if (partition.replicas().equals(state.replicas()) && !Reassignment.isInProgress(state)) {
             // Tools begin so a move between log folders.
             throw new NothingToDo();
         }
         Assignments.check(topic + "-" + partition.partitionIndex(), partition.replicas(), metadata);
-        if (!anyFactor && partition.replicas().size() != Reassignment.factor(state)) {
+        if (!anyFactor && partition.replicas().size() != Reassignment.targetFactor(state)) {
             throw Errors.INVALID_REPLICATION_FACTOR.exception(topic + "-" + partition.partitionIndex() + " would have " + partition.replicas().size() + " replicas instead of "
-                    + Reassignment.factor(state) + ", which the request forbids; name as many nodes, or allow the change");
+                    + Reassignment.targetFactor(state) + ", which the request forbids; name as many nodes, or allow the change");
         }
         return Reassignment.begin(image, topicImage, partition.partitionIndex(), partition.replicas());
     }

@@ -50,7 +50,7 @@ final class ConfigView {
     private static Value minIsr(Value set, int replicas) {
         List<Level> levels = new ArrayList<>(set.levels);
         levels.removeIf(level -> level.source() != ConfigSource.TOPIC_CONFIG && level.source() != ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
-        levels.add(new Level(set.name, Integer.toString(Replication.usualMinIsr(replicas)), ConfigSource.DEFAULT_CONFIG));
+        levels.add(new Level(set.name, Integer.toString(Replication.defaultMinIsr(replicas)), ConfigSource.DEFAULT_CONFIG));
         return new Value(set.name, levels.getFirst().value(), levels.getFirst().source(), set.readOnly, set.sensitive, set.type, set.description, levels);
     }
 

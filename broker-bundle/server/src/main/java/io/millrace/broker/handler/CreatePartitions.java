@@ -72,7 +72,7 @@ final class CreatePartitions implements Handler {
     }
 
     private int factor(TopicImage topic) {
-        return Reassignment.factor(metadata.partition(topic, 0));
+        return Reassignment.targetFactor(metadata.partition(topic, 0));
     }
 
     /** @return empty if this node is alone */

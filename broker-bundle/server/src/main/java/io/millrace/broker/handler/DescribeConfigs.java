@@ -72,7 +72,7 @@ final class DescribeConfigs implements Handler {
             case TOPIC -> {
                 Topic.validate(name);
                 TopicImage topic = image.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("there is no topic " + name));
-                yield ConfigView.withReplicas(ConfigView.ofTopic(topic.config(), metadata.settings()), image, image.partition(topic, 0).established());
+                yield ConfigView.withReplicas(ConfigView.ofTopic(topic.config(), metadata.settings()), image, image.partition(topic, 0).establishedReplicaCount());
             }
             case BROKER -> {
                 if (name.isEmpty()) {
@@ -81,7 +81,7 @@ final class DescribeConfigs implements Handler {
                 if (!name.equals(metadata.self().idString())) {
                     throw Errors.INVALID_REQUEST.exception("Unexpected broker id, expected " + metadata.self().id() + " or an empty string, but received " + name);
                 }
-                int replicas = Replication.factor(image.nodes().all().size());
+                int replicas = Replication.defaultFactor(image.nodes().all().size());
                 yield facts.with(ConfigView.withReplicas(ConfigView.ofNode(metadata.settings()), image, replicas), replicas, !image.nodes().isEmpty());
             }
             case BROKER_LOGGER -> {

@@ -73,11 +73,11 @@ public final class DescribeQuorum implements Handler {
         List<ReplicaState> voters = new ArrayList<>();
         List<ReplicaState> observers = new ArrayList<>();
         for (QuorumStatus.Replica replica : known.replicas()) {
-            (replica.votes() ? voters : observers).add(new ReplicaState().setReplicaId(replica.node()).setReplicaDirectoryId(withNodes ? replica.id() : Uuid.ZERO_UUID)
-                    .setLogEndOffset(replica.end()).setLastFetchTimestamp(replica.heard()).setLastCaughtUpTimestamp(replica.caughtUp()));
+            (replica.isVoter() ? voters : observers).add(new ReplicaState().setReplicaId(replica.node()).setReplicaDirectoryId(withNodes ? replica.id() : Uuid.ZERO_UUID)
+                    .setLogEndOffset(replica.lastIndex()).setLastFetchTimestamp(replica.lastContact()).setLastCaughtUpTimestamp(replica.lastCaughtUp()));
         }
         PartitionData partition = new PartitionData().setPartitionIndex(0).setLeaderId(known.leader()).setLeaderEpoch((int) known.term())
-                .setHighWatermark(known.applied()).setCurrentVoters(voters).setObservers(observers);
+                .setHighWatermark(known.appliedIndex()).setCurrentVoters(voters).setObservers(observers);
         return new DescribeQuorumResponseData().setNodes(withNodes ? nodes(known) : new NodeCollection())
                 .setTopics(List.of(new TopicData().setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME).setPartitions(List.of(partition))));
     }
@@ -86,7 +86,7 @@ public final class DescribeQuorum implements Handler {
         NodeCollection nodes = new NodeCollection();
         for (QuorumStatus.Replica replica : known.replicas()) {
             // A node that has lost its disk is listed twice for a while.
-            if (replica.votes() && !replica.address().isEmpty() && nodes.find(replica.node()) == null) {
+            if (replica.isVoter() && !replica.address().isEmpty() && nodes.find(replica.node()) == null) {
                 Node node = new Node().setNodeId(replica.node());
                 node.listeners().add(new Listener().setName(LISTENER).setHost(Utils.getHost(replica.address())).setPort(Utils.getPort(replica.address())));
                 nodes.add(node);

@@ -75,7 +75,7 @@ final class NodeFacts {
                 byNodes("default.replication.factor", ConfigType.INT, replicas),
                 byNodes("offsets.topic.replication.factor", ConfigType.SHORT, replicas),
                 byNodes("transaction.state.log.replication.factor", ConfigType.SHORT, replicas),
-                byNodes("transaction.state.log.min.isr", ConfigType.INT, Replication.usualMinIsr(replicas)),
+                byNodes("transaction.state.log.min.isr", ConfigType.INT, Replication.defaultMinIsr(replicas)),
                 byNodes("auto.leader.rebalance.enable", ConfigType.BOOLEAN, isShared)));
         all.addAll(values);
         configured.stream().filter(one -> values.stream().noneMatch(fact -> fact.name().equals(one.name()))).forEach(all::add);

@@ -7,7 +7,7 @@ import io.millrace.broker.network.Entrance.Callers;
 import io.millrace.broker.network.Listener;
 import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerStream;
-import io.millrace.broker.peer.Visit;
+import io.millrace.broker.peer.KafkaPreamble;
 import io.millrace.broker.request.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * clients authenticate to every node with the secret of their process, and reach other nodes through loopback relays.
  * Thread-safe.
  */
-public final class Visitors implements Cluster.Visits {
+public final class Visitors implements Cluster.InterBrokerService {
 
     private static final Logger LOG = LoggerFactory.getLogger(Visitors.class);
     private static final String LOOPBACK = InetAddress.getLoopbackAddress().getHostAddress();
@@ -53,11 +53,11 @@ public final class Visitors implements Cluster.Visits {
     public int port(int node) {
         // In an unsecured cluster, clients connect to the other nodes directly.
         return node == self || logins == null ? internal.address().getPort() : relays
-                .computeIfAbsent(node, to -> new Relay(to, port -> cluster.visit(to, new Visit(logins.secret(), port)))).port();
+                .computeIfAbsent(node, to -> new Relay(to, port -> cluster.connectKafka(to, new KafkaPreamble(logins.secret(), port)))).port();
     }
 
     @Override
-    public void serve(Hello from, Visit visit, PeerStream stream) throws IOException, InterruptedException {
+    public void serve(Hello from, KafkaPreamble visit, PeerStream stream) throws IOException, InterruptedException {
         boolean isNode = visit.secret().isEmpty();
         Map<Integer, Node> known = new ConcurrentHashMap<>();
         Node here = new Node(self, LOOPBACK, visit.port());
@@ -70,7 +70,7 @@ public final class Visitors implements Cluster.Visits {
     /** Returns the relay on node {@code clientNode} that leads to {@code node}; null if it is currently unknown. */
     private Node at(int asked, int node) {
         try {
-            int port = cluster.lead(asked, node);
+            int port = cluster.localPort(asked, node);
             return port == 0 ? null : new Node(node, LOOPBACK, port);
         } catch (IOException later) {
             LOG.debug("cannot give an in-process client on node {} the address of node {}: {}", asked, node, later.toString());

@@ -92,7 +92,7 @@ public final class ClusterImage {
     /** Who has and who leads the partition, which must be one of the topic's: as the controller set it, or else the node that is alone. */
     public PartitionState partition(TopicImage topic, int index) {
         PartitionState set = partitions.get(topic.id(), index);
-        return set != null ? set : PartitionState.alone(starts.node, starts.count - topic.bornAt());
+        return set != null ? set : PartitionState.standalone(starts.node, starts.count - topic.bornAt());
     }
 
     /** Whether the number of its replicas follows the number of nodes, since nobody chose it. */

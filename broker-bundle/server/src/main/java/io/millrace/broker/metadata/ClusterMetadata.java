@@ -40,7 +40,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     private final String clusterId;
     private final Node self;
     private final LogStore store;
-    private final NodeFollower follower;
+    private final MetadataPublisher follower;
     private final MetadataWriter writer;
     private final TopicChanges topicChanges;
     private final ConfigChanges configChanges;
@@ -51,7 +51,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
         this.clusterId = clusterId;
         this.self = self;
         this.store = store;
-        this.follower = new NodeFollower(self.id(), store, settings);
+        this.follower = new MetadataPublisher(self.id(), store, settings);
         this.writer = new MetadataWriter(self.id(), () -> mayLead.getAsBoolean());
         this.topicChanges = new TopicChanges(writer, follower, store);
         this.configChanges = new ConfigChanges(writer, follower, self.idString());
@@ -95,7 +95,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     }
 
     /** Who is to be told when the image changes. */
-    public Images.Follower follower() {
+    public Images.Listener follower() {
         return follower;
     }
 
@@ -116,8 +116,8 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
      */
     public void begin(Shared shared, ClusterImage image, Set<Uuid> deleted) {
         uncleanElection = shared.uncleanElection;
-        writer.moveTo(shared.images);
-        follower.begin(image, deleted, shared.roles);
+        writer.switchTo(shared.images);
+        follower.initialize(image, deleted, shared.roles);
     }
 
     /**
@@ -144,8 +144,8 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
             records.addAll(more);
             Shared shared = sharing.apply(records);
             uncleanElection = shared.uncleanElection;
-            writer.moveTo(shared.images).close();
-            follower.take(shared.roles, image());
+            writer.switchTo(shared.images).close();
+            follower.switchRoles(shared.roles, image());
         });
     }
 
@@ -153,13 +153,13 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
     static ClusterMetadata open(String clusterId, Node self, MetadataJournal journal, LogStore store, NodeSettings settings) {
         ClusterMetadata metadata = new ClusterMetadata(clusterId, self, store, settings);
         RecordedImage recorded = new RecordedImage(journal, metadata.follower);
-        metadata.writer.moveTo(recorded);
+        metadata.writer.switchTo(recorded);
         Set<Uuid> deleted = recorded.replay();
         // A node starts on a full disk, too.
         if (!recorded.commitOrOwe(new MetadataRecord.LeaderStarted(self.id()))) {
             store.onSpace(() -> metadata.writer.exclusively(recorded::settle));
         }
-        metadata.follower.begin(recorded.image(), deleted, ReplicaRoles.ALONE);
+        metadata.follower.initialize(recorded.image(), deleted, ReplicaRoles.STANDALONE);
         return metadata;
     }
 
@@ -189,7 +189,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
 
     /** As {@link #settings}, by an image that this node may not follow yet. */
     public NodeSettings settingsBy(ClusterImage image) {
-        return follower.settingsBy(image.resources());
+        return follower.settingsFor(image.resources());
     }
 
     /** The follower is told at once, and of every change from now on. */
@@ -212,7 +212,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
 
     @Override
     public Optional<LedPartition> leader(TopicPartition partition) {
-        return follower.held().leader(partition);
+        return follower.replicas().leader(partition);
     }
 
     /**
@@ -245,12 +245,12 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
 
     /** This node's copy of a partition, whoever leads it. Fails as {@link #led} does if it has none. */
     public PartitionLog replica(TopicPartition partition) {
-        return follower.held().replica(partition).orElseThrow(() -> notLed(partition));
+        return follower.replicas().replica(partition).orElseThrow(() -> notLed(partition));
     }
 
-    /** @see ReplicaRoles#deleted */
+    /** @see ReplicaRoles#onRecordsDeleted */
     public CompletableFuture<Errors> deleted(PartitionLog log, long offset) {
-        return follower.held().roles().deleted(log, offset);
+        return follower.replicas().roles().onRecordsDeleted(log, offset);
     }
 
     @Override
@@ -276,7 +276,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
 
     /** Partitions whose disk failed. */
     public long offlinePartitions() {
-        return follower.held().offline();
+        return follower.replicas().offlineCount();
     }
 
     /** Where the logs are. */
@@ -286,7 +286,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
 
     @Override
     public List<PartitionLog> logs() {
-        return follower.held().logs();
+        return follower.replicas().logs();
     }
 
     @Override
@@ -296,7 +296,7 @@ public final class ClusterMetadata implements Partitions, AutoCloseable {
 
     @Override
     public void tell(LeadershipListener listener) {
-        follower.tell(listener);
+        follower.addLeadershipListener(listener);
     }
 
     @Override

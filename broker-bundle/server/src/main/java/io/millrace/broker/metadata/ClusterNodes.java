@@ -90,9 +90,9 @@ public final class ClusterNodes {
     }
 
     ClusterNodes without(int id) {
-        TreeMap<Integer, NodeImage> fewer = new TreeMap<>(byId);
-        fewer.remove(existing(id).id());
-        return new ClusterNodes(fewer, lastEpoch, nextProducerId, metadataVersion);
+        TreeMap<Integer, NodeImage> copy = new TreeMap<>(byId);
+        copy.remove(existing(id).id());
+        return new ClusterNodes(copy, lastEpoch, nextProducerId, metadataVersion);
     }
 
     ClusterNodes withLastEpoch(long epoch) {

@@ -22,13 +22,13 @@ public final class ConfigChanges {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigChanges.class);
 
     private final MetadataWriter writer;
-    private final NodeFollower follower;
+    private final MetadataPublisher publisher;
     private final String self;
 
     /** @param self this node's id, which names its own broker configuration */
-    ConfigChanges(MetadataWriter writer, NodeFollower follower, String self) {
+    ConfigChanges(MetadataWriter writer, MetadataPublisher publisher, String self) {
         this.writer = writer;
-        this.follower = follower;
+        this.publisher = publisher;
         this.self = self;
     }
 
@@ -41,49 +41,49 @@ public final class ConfigChanges {
      * @throws org.apache.kafka.common.errors.ApiException naming the rejected setting; nothing has changed then
      */
     public void alter(ConfigResource resource, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
-        writer.change(now -> {
+        writer.change(image -> {
             if (resource.type() == ConfigResource.Type.TOPIC) {
-                alterTopic(now, resource.name(), change, validateOnly);
+                alterTopic(image, resource.name(), change, validateOnly);
             } else {
-                alterResource(now, resource, change, validateOnly);
+                alterResource(image, resource, change, validateOnly);
             }
             return null;
         });
     }
 
-    private void alterTopic(ClusterImage now, String name, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
+    private void alterTopic(ClusterImage image, String name, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
         if (name.isEmpty()) {
             throw new InvalidRequestException("Default topic resources are not allowed: name the topic");
         }
         Topic.validate(name);
-        TopicImage topic = now.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
-        Map<String, String> config = follower.defaults().check(change.apply(topic.config()));
+        TopicImage topic = image.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
+        Map<String, String> config = publisher.defaults().check(change.apply(topic.config()));
         if (validateOnly || config.equals(topic.config())) {
             return;
         }
-        writer.commit(now, List.of(new MetadataRecord.TopicConfigured(topic.id(), config)));
+        writer.commit(image, List.of(new MetadataRecord.TopicConfigured(topic.id(), config)));
         LOG.info("topic {} configuration changed to {}", name, config);
     }
 
-    private void alterResource(ClusterImage now, ConfigResource resource, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
-        ConfigRules.checkName(resource, self, now.nodes());
-        Map<String, String> before = now.resources().of(resource.type(), resource.name());
-        Map<String, String> wished = change.apply(before);
+    private void alterResource(ClusterImage image, ConfigResource resource, UnaryOperator<Map<String, String>> change, boolean validateOnly) {
+        ConfigRules.checkName(resource, self, image.nodes());
+        Map<String, String> before = image.resources().of(resource.type(), resource.name());
+        Map<String, String> requested = change.apply(before);
         Map<String, String> config;
         try {
-            config = ConfigRules.check(resource, before, wished, follower.settings());
+            config = ConfigRules.check(resource, before, requested, publisher.settings());
             if (resource.type() == ConfigResource.Type.BROKER) {
-                NodeSettings next = follower.settingsBy(now.resources().with(resource, config));
+                NodeSettings next = publisher.settingsFor(image.resources().with(resource, config));
                 TopicDefaults.of(next).check(Map.of());
-                follower.check(next);
+                publisher.check(next);
             }
-        } catch (InvalidConfigurationException refused) {
-            throw ConfigRules.refusal(resource, refused);
+        } catch (InvalidConfigurationException e) {
+            throw ConfigRules.refusal(resource, e);
         }
         if (validateOnly || config.equals(before)) {
             return;
         }
-        writer.commit(now, List.of(new MetadataRecord.ResourceConfigured(resource, config)));
+        writer.commit(image, List.of(new MetadataRecord.ResourceConfigured(resource, config)));
         LOG.info("{} {} configuration changed; it now sets {}", resource.type(), resource.name().isEmpty() ? "default" : resource.name(), config.keySet());
     }
 
@@ -93,10 +93,10 @@ public final class ConfigChanges {
      * @throws InvalidRequestException if the alteration is invalid
      */
     public void alterQuotas(QuotaAlteration alteration, boolean validateOnly) {
-        writer.change(now -> {
-            Map<String, Double> values = alteration.applied(now.quotas());
+        writer.change(image -> {
+            Map<String, Double> values = alteration.applied(image.quotas());
             if (!validateOnly) {
-                writer.commit(now, List.of(new MetadataRecord.QuotasSet(alteration.entity().entries(), values)));
+                writer.commit(image, List.of(new MetadataRecord.QuotasSet(alteration.entity().entries(), values)));
                 LOG.info("quotas of {} changed to {}", alteration.entity(), values);
             }
             return null;

@@ -15,16 +15,16 @@ public interface Images extends AutoCloseable {
      * @throws JournalFullException if the disk is full; nothing has changed then
      * @throws org.apache.kafka.common.errors.ApiException if the outcome is unknown
      */
-    void commit(ClusterImage decidedBy, List<MetadataRecord> records);
+    void commit(ClusterImage base, List<MetadataRecord> records);
 
     @Override
     void close();
 
     /** Applies image changes to this node. Called by one thread at a time, in commit order. */
     @FunctionalInterface
-    interface Follower {
+    interface Listener {
 
         /** @param records the records that turned {@code before} into {@code after}; null if unknown */
-        void changed(ClusterImage before, ClusterImage after, List<MetadataRecord> records);
+        void onChange(ClusterImage before, ClusterImage after, List<MetadataRecord> records);
     }
 }

@@ -6,8 +6,8 @@ package io.millrace.broker.metadata;
 public interface LeadershipListener {
 
     /** This node has become the leader. Clients may already be served. */
-    void began(LedPartition led);
+    void onElected(LedPartition led);
 
     /** This node is no longer the leader, and no longer serves clients. */
-    void ended(LedPartition led);
+    void onResigned(LedPartition led);
 }

@@ -16,15 +16,15 @@ final class MetadataWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataWriter.class);
 
     private final int node;
-    private final BooleanSupplier mayDecide;
-    private final ReentrantLock changing = new ReentrantLock();
+    private final BooleanSupplier mayWrite;
+    private final ReentrantLock lock = new ReentrantLock();
     /** Replaced when a standalone node bootstraps a cluster. On a cluster member, null until it has registered. */
     private volatile Images images;
 
     /** @param mayWrite whether the node is currently in contact with the quorum */
-    MetadataWriter(int node, BooleanSupplier mayDecide) {
+    MetadataWriter(int node, BooleanSupplier mayWrite) {
         this.node = node;
-        this.mayDecide = mayDecide;
+        this.mayWrite = mayWrite;
     }
 
     ClusterImage image() {
@@ -32,7 +32,7 @@ final class MetadataWriter implements AutoCloseable {
     }
 
     /** Sends future changes to {@code next}, and returns the previous target or null. */
-    Images moveTo(Images next) {
+    Images switchTo(Images next) {
         Images before = images;
         images = next;
         return before;
@@ -40,11 +40,11 @@ final class MetadataWriter implements AutoCloseable {
 
     /** Runs the step while no change can be made. */
     void exclusively(Runnable step) {
-        changing.lock();
+        lock.lock();
         try {
             step.run();
         } finally {
-            changing.unlock();
+            lock.unlock();
         }
     }
 
@@ -56,31 +56,31 @@ final class MetadataWriter implements AutoCloseable {
      */
     <R> R change(Function<ClusterImage, R> change) {
         requireQuorum();
-        changing.lock();
+        lock.lock();
         try {
             while (true) {
                 try {
                     return change.apply(images.image());
-                } catch (ImageChangedException again) {
-                    LOG.debug("{}", again.getMessage());
+                } catch (ImageChangedException e) {
+                    LOG.debug("{}", e.getMessage());
                 }
             }
         } finally {
-            changing.unlock();
+            lock.unlock();
         }
     }
 
     /** @throws NotControllerException if the client must use another node */
     void requireQuorum() {
-        if (!mayDecide.getAsBoolean()) {
+        if (!mayWrite.getAsBoolean()) {
             throw new NotControllerException("node " + node + " cannot change the metadata now: it cannot reach a majority of the voters, or its disk is full."
                     + " Use another node, or start the stopped ones; if a majority is permanently lost, see 'millrace cluster recover'");
         }
     }
 
     /** @see Images#commit */
-    void commit(ClusterImage decidedBy, List<MetadataRecord> records) {
-        images.commit(decidedBy, records);
+    void commit(ClusterImage base, List<MetadataRecord> records) {
+        images.commit(base, records);
     }
 
     @Override

@@ -32,7 +32,7 @@ public record NodeImage(int id, long epoch, Uuid incarnation, List<Address> addr
         return addresses.stream().filter(address -> address.listener().equals(listener)).findFirst();
     }
 
-    NodeImage withFenced(boolean now) {
-        return new NodeImage(id, epoch, incarnation, addresses, rack, logDirs, features, now);
+    NodeImage withFenced(boolean isFenced) {
+        return new NodeImage(id, epoch, incarnation, addresses, rack, logDirs, features, isFenced);
     }
 }

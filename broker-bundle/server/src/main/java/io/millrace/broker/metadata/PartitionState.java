@@ -48,7 +48,7 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
     }
 
     /** Returns the state of a partition on a standalone node. */
-    static PartitionState alone(int node, int leaderEpoch) {
+    static PartitionState standalone(int node, int leaderEpoch) {
         List<Integer> only = List.of(node);
         return new PartitionState(only, List.of(), List.of(), only, List.of(), node, leaderEpoch, leaderEpoch);
     }
@@ -61,17 +61,17 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
      * Sets the leader, which may be the same node, and bumps the leader epoch. This is leader fencing: requests with
      * the former epoch are rejected from then on.
      */
-    public PartitionState ledBy(int next, List<Integer> inSync, List<Integer> eligible) {
-        return new PartitionState(replicas, adding, removing, inSync, eligible, lastKnownElrBeside(inSync), next, leaderEpoch + 1, partitionEpoch + 1);
+    public PartitionState withLeader(int next, List<Integer> newIsr, List<Integer> newElr) {
+        return new PartitionState(replicas, adding, removing, newIsr, newElr, lastKnownElrExcluding(newIsr), next, leaderEpoch + 1, partitionEpoch + 1);
     }
 
     /** Changes the ISR and ELR, and keeps the leader. */
-    public PartitionState withIsr(List<Integer> inSync, List<Integer> eligible) {
-        return new PartitionState(replicas, adding, removing, inSync, eligible, lastKnownElrBeside(inSync), leader, leaderEpoch, partitionEpoch + 1);
+    public PartitionState withIsr(List<Integer> newIsr, List<Integer> newElr) {
+        return new PartitionState(replicas, adding, removing, newIsr, newElr, lastKnownElrExcluding(newIsr), leader, leaderEpoch, partitionEpoch + 1);
     }
 
-    private List<Integer> lastKnownElrBeside(List<Integer> inSync) {
-        return lastKnownElr.isEmpty() ? lastKnownElr : lastKnownElr.stream().filter(node -> !inSync.contains(node)).toList();
+    private List<Integer> lastKnownElrExcluding(List<Integer> newIsr) {
+        return lastKnownElr.isEmpty() ? lastKnownElr : lastKnownElr.stream().filter(node -> !newIsr.contains(node)).toList();
     }
 
     /** Amends another change, so the partition epoch is not bumped. */
@@ -81,10 +81,10 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
 
     /** Changes the assignment. Nodes that are not in it leave the ISR, the ELR and the last known ELR. */
     public PartitionState withReplicas(List<Integer> all, List<Integer> added, List<Integer> removed) {
-        return new PartitionState(all, added, removed, among(isr, all), among(elr, all), among(lastKnownElr, all), leader, leaderEpoch, partitionEpoch + 1);
+        return new PartitionState(all, added, removed, intersect(isr, all), intersect(elr, all), intersect(lastKnownElr, all), leader, leaderEpoch, partitionEpoch + 1);
     }
 
-    private static List<Integer> among(List<Integer> nodes, List<Integer> all) {
+    private static List<Integer> intersect(List<Integer> nodes, List<Integer> all) {
         return nodes.stream().filter(all::contains).toList();
     }
 
@@ -94,7 +94,7 @@ public record PartitionState(List<Integer> replicas, List<Integer> adding, List<
     }
 
     /** Returns the number of replicas, excluding those being added that are not in the ISR yet. */
-    public int established() {
+    public int establishedReplicaCount() {
         return replicas.size() - (int) adding.stream().filter(node -> !isr.contains(node)).count();
     }
 

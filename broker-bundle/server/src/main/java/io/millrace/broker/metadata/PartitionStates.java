@@ -31,9 +31,9 @@ final class PartitionStates {
     }
 
     PartitionStates withFixed(Uuid topic) {
-        Set<Uuid> more = new HashSet<>(fixed);
-        more.add(topic);
-        return new PartitionStates(byTopic, more);
+        Set<Uuid> copy = new HashSet<>(fixed);
+        copy.add(topic);
+        return new PartitionStates(byTopic, copy);
     }
 
     /** @return null if none was set */
@@ -48,16 +48,16 @@ final class PartitionStates {
             return this;
         }
         Map<Uuid, PartitionState[]> changed = new HashMap<>(byTopic);
-        Map<Uuid, PartitionState[]> own = new HashMap<>();
+        Map<Uuid, PartitionState[]> copied = new HashMap<>();
         for (MetadataRecord.PartitionSet set : changes) {
-            PartitionState[] states = own.computeIfAbsent(set.topic(), topic -> changed.getOrDefault(topic, new PartitionState[0]).clone());
+            PartitionState[] states = copied.computeIfAbsent(set.topic(), topic -> changed.getOrDefault(topic, new PartitionState[0]).clone());
             if (set.index() >= states.length) {
                 states = Arrays.copyOf(states, set.index() + 1);
-                own.put(set.topic(), states);
+                copied.put(set.topic(), states);
             }
             states[set.index()] = set.state();
         }
-        changed.putAll(own);
+        changed.putAll(copied);
         return new PartitionStates(changed, fixed);
     }
 
@@ -65,11 +65,11 @@ final class PartitionStates {
         if (!byTopic.containsKey(topic) && !fixed.contains(topic)) {
             return this;
         }
-        Set<Uuid> left = new HashSet<>(fixed);
-        left.remove(topic);
-        Map<Uuid, PartitionState[]> fewer = new HashMap<>(byTopic);
-        fewer.remove(topic);
-        return new PartitionStates(fewer, left);
+        Set<Uuid> remainingFixed = new HashSet<>(fixed);
+        remainingFixed.remove(topic);
+        Map<Uuid, PartitionState[]> remaining = new HashMap<>(byTopic);
+        remaining.remove(topic);
+        return new PartitionStates(remaining, remainingFixed);
     }
 
     List<MetadataRecord> toRecords(Uuid topic) {

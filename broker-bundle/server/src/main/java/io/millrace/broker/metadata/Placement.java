@@ -40,20 +40,20 @@ public final class Placement {
      * @return the states of the new partitions, in partition order
      * @throws InvalidReplicationFactorException if there are too few nodes, or none is live
      */
-    public static List<PartitionState> place(ClusterImage image, int partitions, int wanted) {
+    public static List<PartitionState> place(ClusterImage image, int partitions, int requestedFactor) {
         int all = image.nodes().all().size();
         int live = image.nodes().live().size();
-        int factor = wanted == Replication.BY_NODES ? Replication.factor(all) : wanted;
+        int factor = requestedFactor == Replication.BY_CLUSTER_SIZE ? Replication.defaultFactor(all) : requestedFactor;
         if (factor < 1 || factor > all || live == 0) {
             throw new InvalidReplicationFactorException("a replication factor of " + factor + " needs as many nodes; the cluster has " + all + ", of which " + live + " are running");
         }
-        List<Integer> away = new ArrayList<>(image.nodes().all().stream().filter(NodeImage::fenced).map(NodeImage::id).toList());
+        List<Integer> fenced = new ArrayList<>(image.nodes().all().stream().filter(NodeImage::fenced).map(NodeImage::id).toList());
         Placement placement = new Placement(image);
         List<PartitionState> placed = new ArrayList<>();
         for (int partition = 0; partition < partitions; partition++) {
-            List<Integer> there = placement.next(Math.min(factor, live));
-            placed.add(PartitionState.created(Stream.concat(there.stream(), away.stream()).limit(factor).toList(), there));
-            Collections.rotate(away, 1);
+            List<Integer> liveReplicas = placement.next(Math.min(factor, live));
+            placed.add(PartitionState.created(Stream.concat(liveReplicas.stream(), fenced.stream()).limit(factor).toList(), liveReplicas));
+            Collections.rotate(fenced, 1);
         }
         return placed;
     }
@@ -63,37 +63,37 @@ public final class Placement {
     }
 
     /** Returns the existing replicas plus new ones up to that replication factor, preferred leader first. */
-    public List<Integer> grown(List<Integer> existing, int wanted) {
+    public List<Integer> expand(List<Integer> existing, int requestedFactor) {
         List<Integer> all = new ArrayList<>(existing);
-        while (all.size() < wanted && replicas.keySet().stream().anyMatch(node -> !all.contains(node))) {
-            all.add(least(all, Comparator.comparingInt(replicas::get)));
+        while (all.size() < requestedFactor && replicas.keySet().stream().anyMatch(node -> !all.contains(node))) {
+            all.add(leastLoaded(all, Comparator.comparingInt(replicas::get)));
         }
         int before = existing.getFirst();
-        int leads = all.stream().filter(preferred::containsKey).min(Comparator.<Integer>comparingInt(node -> preferred.get(node) - (node == before ? 1 : 0))
+        int leader = all.stream().filter(preferred::containsKey).min(Comparator.<Integer>comparingInt(node -> preferred.get(node) - (node == before ? 1 : 0))
                 .thenComparing(all::indexOf)).orElse(before);
-        all.remove((Integer) leads);
-        all.addFirst(leads);
+        all.remove((Integer) leader);
+        all.addFirst(leader);
         all.stream().filter(node -> !existing.contains(node)).forEach(node -> replicas.computeIfPresent(node, (_, count) -> count + 1));
         preferred.computeIfPresent(before, (_, count) -> count - 1);
-        preferred.computeIfPresent(leads, (_, count) -> count + 1);
+        preferred.computeIfPresent(leader, (_, count) -> count + 1);
         return List.copyOf(all);
     }
 
     private List<Integer> next(int factor) {
         List<Integer> chosen = new ArrayList<>();
         // The node id breaks ties, so that every node computes the same placement.
-        chosen.add(least(chosen, Comparator.<Integer>comparingInt(node -> placed.getOrDefault(node, 0)).thenComparing(preferred::get)
+        chosen.add(leastLoaded(chosen, Comparator.<Integer>comparingInt(node -> placed.getOrDefault(node, 0)).thenComparing(preferred::get)
                 .thenComparing(replicas::get)));
         placed.merge(chosen.getFirst(), 1, Integer::sum);
         while (chosen.size() < factor) {
-            chosen.add(least(chosen, Comparator.comparingInt(replicas::get)));
+            chosen.add(leastLoaded(chosen, Comparator.comparingInt(replicas::get)));
         }
         count(chosen);
         return chosen;
     }
 
-    private int least(List<Integer> but, Comparator<Integer> load) {
-        return replicas.keySet().stream().filter(node -> !but.contains(node)).min(load.thenComparing(Comparator.naturalOrder())).orElseThrow();
+    private int leastLoaded(List<Integer> excluded, Comparator<Integer> load) {
+        return replicas.keySet().stream().filter(node -> !excluded.contains(node)).min(load.thenComparing(Comparator.naturalOrder())).orElseThrow();
     }
 
     private void count(List<Integer> nodes) {

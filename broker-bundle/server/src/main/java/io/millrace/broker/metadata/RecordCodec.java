@@ -86,7 +86,7 @@ final class RecordCodec {
             }
             case MetadataRecord.NodeRegistered node -> {
                 type(out, NODE_REGISTERED);
-                NodeFields.write(out, node);
+                NodeRecordCodec.write(out, node);
             }
             case MetadataRecord.NodeFenced fenced -> {
                 type(out, NODE_FENCED);
@@ -153,7 +153,7 @@ final class RecordCodec {
             case QUOTAS_SET -> quotas(in);
             case RESOURCE_CONFIGURED -> new MetadataRecord.ResourceConfigured(
                     new ConfigResource(ConfigResource.Type.forId(in.readByte()), in.readUTF()), config(in));
-            case NODE_REGISTERED -> NodeFields.read(in);
+            case NODE_REGISTERED -> NodeRecordCodec.read(in);
             case NODE_FENCED -> new MetadataRecord.NodeFenced(in.readInt(), in.readBoolean());
             case NODE_REMOVED -> new MetadataRecord.NodeRemoved(in.readInt());
             case NODE_EPOCHS_COUNTED -> new MetadataRecord.NodeEpochsCounted(in.readLong());

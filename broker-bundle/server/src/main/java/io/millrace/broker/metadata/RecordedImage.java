@@ -14,12 +14,12 @@ final class RecordedImage implements Images {
     private static final Logger LOG = LoggerFactory.getLogger(RecordedImage.class);
 
     private final MetadataJournal journal;
-    private final Follower follower;
+    private final Listener follower;
     private volatile ClusterImage image = ClusterImage.EMPTY;
     /** In force but not in the journal yet; null if there is nothing. */
     private MetadataRecord owed;
 
-    RecordedImage(MetadataJournal journal, Follower follower) {
+    RecordedImage(MetadataJournal journal, Listener follower) {
         this.journal = journal;
         this.follower = follower;
     }
@@ -52,7 +52,7 @@ final class RecordedImage implements Images {
             throw new ImageChangedException();
         }
         record(records);
-        follower.changed(decidedBy, image, records);
+        follower.onChange(decidedBy, image, records);
     }
 
     private void record(List<MetadataRecord> records) {

@@ -9,22 +9,22 @@ import org.apache.kafka.common.protocol.Errors;
 public interface ReplicaRoles {
 
     /** The roles on a standalone node, where each log is the only replica. */
-    ReplicaRoles ALONE = new ReplicaRoles() {
+    ReplicaRoles STANDALONE = new ReplicaRoles() {
 
         @Override
-        public void lead(PartitionLog log, ClusterImage image, TopicImage topic) {
+        public void becomeLeader(PartitionLog log, ClusterImage image, TopicImage topic) {
         }
 
         @Override
-        public void follow(PartitionLog log, ClusterImage image, TopicImage topic) {
+        public void becomeFollower(PartitionLog log, ClusterImage image, TopicImage topic) {
         }
 
         @Override
-        public void leave(TopicPartition partition) {
+        public void stopReplica(TopicPartition partition) {
         }
 
         @Override
-        public CompletableFuture<Errors> deleted(PartitionLog log, long offset) {
+        public CompletableFuture<Errors> onRecordsDeleted(PartitionLog log, long offset) {
             return CompletableFuture.completedFuture(Errors.NONE);
         }
     };
@@ -33,21 +33,21 @@ public interface ReplicaRoles {
      * Makes this node the leader in the image's leader epoch. Called before any write is accepted, and again on each
      * change of the partition state.
      */
-    void lead(PartitionLog log, ClusterImage image, TopicImage topic);
+    void becomeLeader(PartitionLog log, ClusterImage image, TopicImage topic);
 
     /**
      * Makes this node a follower; the partition may have no leader. Called once clients are no longer served, and again
      * on each change.
      */
-    void follow(PartitionLog log, ClusterImage image, TopicImage topic);
+    void becomeFollower(PartitionLog log, ClusterImage image, TopicImage topic);
 
     /** Stops the replica, because this node no longer hosts it. Its log is deleted afterwards. */
-    void leave(TopicPartition partition);
+    void stopReplica(TopicPartition partition);
 
     /**
      * Reports that this node, as leader, has deleted the records before the offset. May be called by any thread.
      *
      * @return a future that completes when the whole ISR has deleted them, or with an error if leadership ends first
      */
-    CompletableFuture<Errors> deleted(PartitionLog log, long offset);
+    CompletableFuture<Errors> onRecordsDeleted(PartitionLog log, long offset);
 }

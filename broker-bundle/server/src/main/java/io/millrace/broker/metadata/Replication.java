@@ -6,21 +6,21 @@ import org.apache.kafka.common.config.ConfigResource;
 public final class Replication {
 
     /** The replication factor that stands for the default for the cluster's size. */
-    public static final int BY_NODES = -1;
+    public static final int BY_CLUSTER_SIZE = -1;
 
     public static final String MIN_ISR = "min.insync.replicas";
     /**
      * The smallest cluster that replicates by default. With two nodes, a second replica either is required, which
      * lowers availability, or is optional, which can lose records.
      */
-    private static final int ENOUGH = 3;
+    private static final int FULL_FACTOR = 3;
 
     private Replication() {
     }
 
     /** Returns the replication factor of a topic that was created without one. */
-    public static int factor(int nodes) {
-        return nodes < ENOUGH ? 1 : ENOUGH;
+    public static int defaultFactor(int nodes) {
+        return nodes < FULL_FACTOR ? 1 : FULL_FACTOR;
     }
 
     /**
@@ -29,16 +29,16 @@ public final class Replication {
      * on the value (KIP-966).
      */
     public static int minIsr(ClusterImage image, TopicImage topic, int replicas) {
-        String set = topic.config().get(MIN_ISR);
-        if (set == null) {
-            set = image.resources().of(ConfigResource.Type.BROKER, "").get(MIN_ISR);
+        String configured = topic.config().get(MIN_ISR);
+        if (configured == null) {
+            configured = image.resources().of(ConfigResource.Type.BROKER, "").get(MIN_ISR);
         }
-        int wanted = set != null ? Integer.parseInt(set.strip()) : usualMinIsr(replicas);
-        return Math.min(wanted, replicas);
+        int minIsr = configured != null ? Integer.parseInt(configured.strip()) : defaultMinIsr(replicas);
+        return Math.min(minIsr, replicas);
     }
 
     /** Returns the minimum ISR if neither the topic nor the cluster sets it. */
-    public static int usualMinIsr(int replicas) {
-        return replicas < ENOUGH ? 1 : 2;
+    public static int defaultMinIsr(int replicas) {
+        return replicas < FULL_FACTOR ? 1 : 2;
     }
 }

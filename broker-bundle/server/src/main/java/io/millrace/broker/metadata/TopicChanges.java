@@ -23,12 +23,12 @@ public final class TopicChanges {
     private static final Logger LOG = LoggerFactory.getLogger(TopicChanges.class);
 
     private final MetadataWriter writer;
-    private final NodeFollower follower;
+    private final MetadataPublisher publisher;
     private final LogStore store;
 
-    TopicChanges(MetadataWriter writer, NodeFollower follower, LogStore store) {
+    TopicChanges(MetadataWriter writer, MetadataPublisher publisher, LogStore store) {
         this.writer = writer;
-        this.follower = follower;
+        this.publisher = publisher;
         this.store = store;
     }
 
@@ -37,7 +37,7 @@ public final class TopicChanges {
      * @throws InvalidConfigurationException naming the first setting that is unknown or has an invalid value
      */
     public Map<String, String> checkConfig(Map<String, String> config) {
-        return follower.defaults().check(config);
+        return publisher.defaults().check(config);
     }
 
     /**
@@ -48,8 +48,8 @@ public final class TopicChanges {
      * @throws InvalidReplicationFactorException if there are too few nodes
      */
     public List<PartitionState> place(int partitions, int factor) {
-        ClusterImage now = writer.image();
-        return now.nodes().isEmpty() ? List.of() : Placement.place(now, partitions, factor);
+        ClusterImage image = writer.image();
+        return image.nodes().isEmpty() ? List.of() : Placement.place(image, partitions, factor);
     }
 
     /** Returns the topic with that name, creating it if it does not exist. */
@@ -60,14 +60,14 @@ public final class TopicChanges {
         }
         try {
             return create(name, partitions, config);
-        } catch (TopicExistsException meanwhile) {
-            return writer.image().topic(name).orElseThrow(() -> meanwhile);
+        } catch (TopicExistsException e) {
+            return writer.image().topic(name).orElseThrow(() -> e);
         }
     }
 
     /** Like {@link #create(String, int, List, boolean, Map)}, with the default replication factor. */
     public TopicImage create(String name, int partitions, Map<String, String> config) {
-        return create(name, partitions, place(partitions, Replication.BY_NODES), false, config);
+        return create(name, partitions, place(partitions, Replication.BY_CLUSTER_SIZE), false, config);
     }
 
     /**
@@ -77,19 +77,19 @@ public final class TopicChanges {
      * @param fixed whether the replication factor stays the same when nodes join
      */
     public TopicImage create(String name, int partitions, List<PartitionState> placed, boolean fixed, Map<String, String> config) {
-        return writer.change(now -> {
-            TopicRules.checkNew(now, name, partitions);
+        return writer.change(image -> {
+            TopicRules.checkNew(image, name, partitions);
             Map<String, String> checked = checkConfig(config);
             if (!Topic.isInternal(name)) {
                 store.checkSpace();
             }
             Uuid id = Uuid.randomUuid();
-            List<MetadataRecord> records = with(new MetadataRecord.TopicCreated(id, name, partitions, now.starts(), checked), id, 0,
-                    live(now, placed, partitions, fixed ? 1 : Replication.BY_NODES));
-            if (fixed && !now.nodes().isEmpty()) {
+            List<MetadataRecord> records = with(new MetadataRecord.TopicCreated(id, name, partitions, image.starts(), checked), id, 0,
+                    adjustPlacement(image, placed, partitions, fixed ? 1 : Replication.BY_CLUSTER_SIZE));
+            if (fixed && !image.nodes().isEmpty()) {
                 records.add(new MetadataRecord.ReplicationFixed(id));
             }
-            writer.commit(now, records);
+            writer.commit(image, records);
             LOG.info("topic {} created with {} partitions, id {}", name, partitions, id);
             return existing(writer.image(), id);
         });
@@ -102,21 +102,21 @@ public final class TopicChanges {
      * @param placed the result of {@link #place} for the new partitions
      */
     public void addPartitions(Uuid id, int count, List<PartitionState> placed) {
-        writer.change(now -> {
-            TopicImage before = existing(now, id);
+        writer.change(image -> {
+            TopicImage before = existing(image, id);
             TopicRules.checkPartitions(before, count);
             store.checkSpace();
-            writer.commit(now, with(new MetadataRecord.PartitionsAdded(id, count), id, before.partitions(),
-                    live(now, placed, count - before.partitions(), now.partition(before, 0).replicas().size())));
+            writer.commit(image, with(new MetadataRecord.PartitionsAdded(id, count), id, before.partitions(),
+                    adjustPlacement(image, placed, count - before.partitions(), image.partition(before, 0).replicas().size())));
             LOG.info("topic {} has {} partitions now", before.name(), count);
             return null;
         });
     }
 
     public void delete(Uuid id) {
-        writer.change(now -> {
-            TopicImage topic = existing(now, id);
-            writer.commit(now, List.of(new MetadataRecord.TopicDeleted(id)));
+        writer.change(image -> {
+            TopicImage topic = existing(image, id);
+            writer.commit(image, List.of(new MetadataRecord.TopicDeleted(id)));
             LOG.info("topic {} deleted, id {}", topic.name(), id);
             return null;
         });
@@ -128,13 +128,13 @@ public final class TopicChanges {
      *
      * @param factor the replication factor for the second case
      */
-    private static List<PartitionState> live(ClusterImage now, List<PartitionState> placed, int partitions, int factor) {
-        if (placed.isEmpty() && !now.nodes().isEmpty()) {
-            return Placement.place(now, partitions, factor);
+    private static List<PartitionState> adjustPlacement(ClusterImage image, List<PartitionState> placed, int partitions, int factor) {
+        if (placed.isEmpty() && !image.nodes().isEmpty()) {
+            return Placement.place(image, partitions, factor);
         }
         return placed.stream().map(state -> {
-            List<Integer> there = state.isr().stream().filter(now::isLive).toList();
-            return there.isEmpty() || there.size() == state.isr().size() ? state : PartitionState.created(state.replicas(), there);
+            List<Integer> liveIsr = state.isr().stream().filter(image::isLive).toList();
+            return liveIsr.isEmpty() || liveIsr.size() == state.isr().size() ? state : PartitionState.created(state.replicas(), liveIsr);
         }).toList();
     }
 

@@ -43,7 +43,7 @@ record ReplicaCounts(int partitions, int leaderless, int notPreferred, int led, 
 
     /** A replica that is still being added does not count as missing. */
     static boolean isUnderReplicated(PartitionState state) {
-        return state.isr().size() < state.established();
+        return state.isr().size() < state.establishedReplicaCount();
     }
 
     private static int one(boolean counts) {

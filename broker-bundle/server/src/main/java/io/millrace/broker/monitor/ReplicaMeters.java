@@ -28,7 +28,7 @@ final class ReplicaMeters {
         ofLed("UnderReplicated", "1 on the leader if a replica is not in the ISR.", assigned -> ReplicaCounts.isUnderReplicated(assigned.state()) ? 1 : 0);
         ofLed("UnderMinIsr", "1 on the leader if the ISR is below min.insync.replicas, so that acks=all is rejected.", assigned -> assigned.hasEnoughInSync() ? 0 : 1);
         ofLed("InSyncReplicasCount", "Size of the ISR, reported by the leader.", assigned -> assigned.state().isr().size());
-        ofLed("ReplicasCount", "Number of replicas, reported by the leader.", assigned -> assigned.state().established());
+        ofLed("ReplicasCount", "Number of replicas, reported by the leader.", assigned -> assigned.state().establishedReplicaCount());
     }
 
     private final ClusterMetadata metadata;

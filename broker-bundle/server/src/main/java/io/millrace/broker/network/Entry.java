@@ -79,8 +79,8 @@ final class Entry {
                 throw new IOException("the client disconnected before it had authenticated");
             }
             wire.account.giveBack(wire.frames.loan());
-            if (entrance.nodes() != null && Hello.isOne(frame)) {
-                write(PeerServer.elsewhere(entrance.nodes().get()));
+            if (entrance.nodes() != null && Hello.isHello(frame)) {
+                write(PeerServer.redirect(entrance.nodes().get()));
                 throw new IOException("the peer is a node and was redirected to the cluster listener");
             }
             if (login.expectsToken()) {

@@ -5,19 +5,19 @@ public enum Call {
     /** A Raft message; it has no response. */
     QUORUM(0),
     /** Asks for the cluster's identity and members, before a node joins. */
-    INTRODUCE(1),
+    JOIN(1),
     /** Broker registration. Sent to the controller, like the next two. */
     REGISTER(2),
     /** A broker heartbeat, which renews the node's lease. */
     HEARTBEAT(3),
     /** Asks the controller to move the node's leaderships before it stops. */
-    LEAVE(4),
+    CONTROLLED_SHUTDOWN(4),
     /** Asks for the local port at which the receiver's in-process clients reach a given node. */
-    LEAD(5),
+    LOCAL_PORT(5),
     /** Asks which node, of any cluster, is at the address of a missing node. */
-    GREET(8),
+    DISCOVER(8),
     /** A keep-alive probe. */
-    ALIVE(6),
+    PING(6),
     /** Asks where the node's logs of some offline partitions end. Sent from metadata version 1 on. */
     LOG_INFO(7);
 

@@ -8,19 +8,19 @@ import java.nio.ByteBuffer;
  */
 public final class FrameBuffer {
 
-    private static final int LEAST = 4 * 1024;
+    private static final int INITIAL_BYTES = 4 * 1024;
     /** Larger frames are rare, so their buffer is not retained. */
-    private static final int MOST = 10 * 1024 * 1024;
+    private static final int MAX_RETAINED_BYTES = 10 * 1024 * 1024;
 
-    private ByteBuffer kept = ByteBuffer.allocateDirect(LEAST);
+    private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
 
-    ByteBuffer room(int bytes) {
-        if (bytes > MOST) {
+    ByteBuffer reserve(int bytes) {
+        if (bytes > MAX_RETAINED_BYTES) {
             return ByteBuffer.allocate(bytes);
         }
-        if (bytes > kept.capacity()) {
-            kept = ByteBuffer.allocateDirect(Math.clamp(2L * kept.capacity(), bytes, MOST));
+        if (bytes > buffer.capacity()) {
+            buffer = ByteBuffer.allocateDirect(Math.clamp(2L * buffer.capacity(), bytes, MAX_RETAINED_BYTES));
         }
-        return kept.clear().limit(bytes);
+        return buffer.clear().limit(bytes);
     }
 }

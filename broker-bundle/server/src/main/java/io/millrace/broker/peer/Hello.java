@@ -30,7 +30,7 @@ public record Hello(Purpose purpose, String clusterId, int node, long nodeEpoch)
     private static final short LAYOUT = 1;
 
     /** Returns whether the frame is a hello, without changing its position. */
-    public static boolean isOne(ByteBuffer frame) {
+    public static boolean isHello(ByteBuffer frame) {
         return frame.remaining() >= Integer.BYTES && frame.getInt(frame.position()) == MAGIC;
     }
 
@@ -49,11 +49,11 @@ public record Hello(Purpose purpose, String clusterId, int node, long nodeEpoch)
         }
         short version = in.readShort();
         if (version != LAYOUT) {
-            throw new RefusedException("the connecting node uses peer protocol version " + version + ", the contacted node version " + LAYOUT + "; run the same release on both");
+            throw new PeerRejectedException("the connecting node uses peer protocol version " + version + ", the contacted node version " + LAYOUT + "; run the same release on both");
         }
         int purpose = in.readByte();
         if (purpose < 0 || purpose >= Purpose.values().length) {
-            throw new RefusedException("unknown connection purpose " + purpose + "; run the same release on both nodes");
+            throw new PeerRejectedException("unknown connection purpose " + purpose + "; run the same release on both nodes");
         }
         return new Hello(Purpose.values()[purpose], in.readUTF(), in.readInt(), in.readLong());
     }

@@ -25,11 +25,11 @@ import javax.net.ssl.SSLSession;
  * Authenticates nodes by mutual TLS, with certificates from one CA. That CA may also sign client certificates, so a
  * node's certificate must have one of the configured common names. No file is read until there is another node.
  */
-public final class NodeCertificates implements Recognition {
+public final class NodeCertificates implements PeerAuthenticator {
 
-    private final Supplier<TlsServer> making;
+    private final Supplier<TlsServer> keyLoader;
     private final List<Pattern> names;
-    private final String spelled;
+    private final String namesText;
     private final boolean required;
     /** Loaded lazily. Guarded by the monitor. */
     private TlsServer keys;
@@ -41,10 +41,10 @@ public final class NodeCertificates implements Recognition {
      */
     public NodeCertificates(Supplier<TlsServer> keys, List<String> names, boolean required) {
         this.required = required;
-        this.making = keys;
+        this.keyLoader = keys;
         this.names = names.stream().map(name -> Stream.of(name.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*")))
                 .map(name -> Pattern.compile(name, Pattern.CASE_INSENSITIVE)).toList();
-        this.spelled = String.join(", ", names);
+        this.namesText = String.join(", ", names);
     }
 
     /**
@@ -54,41 +54,41 @@ public final class NodeCertificates implements Recognition {
      */
     public synchronized TlsServer keys() {
         if (keys == null) {
-            keys = making.get();
+            keys = keyLoader.get();
         }
         return keys;
     }
 
     @Override
-    public TlsChannel calling(SocketChannel channel, InetSocketAddress other) throws IOException {
+    public TlsChannel authenticateOutgoing(SocketChannel channel, InetSocketAddress other) throws IOException {
         TlsChannel encrypted = new TlsChannel(channel, () -> keys().engineTo(other.getHostString(), other.getPort()));
         try {
             check(encrypted.handshake());
             return encrypted;
-        } catch (SSLException failed) {
-            throw explained(failed, other);
+        } catch (SSLException e) {
+            throw explain(e, other);
         }
     }
 
     @Override
-    public boolean takesOpen() {
+    public boolean allowsPlaintext() {
         return !required;
     }
 
     @Override
-    public TlsChannel called(SocketChannel channel, ByteBuffer begun) throws IOException {
-        TlsChannel encrypted = new TlsChannel(channel, keys()::engine, begun);
+    public TlsChannel authenticateIncoming(SocketChannel channel, ByteBuffer prefix) throws IOException {
+        TlsChannel encrypted = new TlsChannel(channel, keys()::engine, prefix);
         try {
             check(encrypted.handshake());
             return encrypted;
-        } catch (SSLException failed) {
-            throw new RefusedException(CertificateTrouble.ofCaller(failed));
+        } catch (SSLException e) {
+            throw new PeerRejectedException(CertificateErrors.explainIncoming(e));
         }
     }
 
-    private void check(SSLSession session) throws RefusedException {
+    private void check(SSLSession session) throws PeerRejectedException {
         if (!isNode(session)) {
-            throw new RefusedException("the peer's certificate, " + subject(session) + ", is not a node certificate; its common name must match " + spelled
+            throw new PeerRejectedException("the peer's certificate, " + subject(session) + ", is not a node certificate; its common name must match " + namesText
                     + " (cluster.ssl.names)");
         }
     }
@@ -100,7 +100,7 @@ public final class NodeCertificates implements Recognition {
     }
 
     /** Returns whether this node's certificate is valid for that host name or address. */
-    public boolean isFor(String host) {
+    public boolean isValidFor(String host) {
         int dot = host.indexOf('.');
         return hosts().stream().anyMatch(name -> name.equalsIgnoreCase(host) || dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot))
                 || isSameAddress(name, host));
@@ -125,15 +125,15 @@ public final class NodeCertificates implements Recognition {
             X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
             List<Rdn> parts = new LdapName(certificate.getSubjectX500Principal().getName()).getRdns();
             return parts.stream().filter(part -> part.getType().equalsIgnoreCase("CN")).map(part -> String.valueOf(part.getValue())).findFirst().orElse("");
-        } catch (SSLPeerUnverifiedException | InvalidNameException without) {
+        } catch (SSLPeerUnverifiedException | InvalidNameException e) {
             return "";
         }
     }
 
     @Override
-    public IOException explained(SSLException failed, InetSocketAddress other) {
+    public IOException explain(SSLException e, InetSocketAddress other) {
         Instant expires = keys().expires();
-        return expires.isBefore(Instant.now()) ? new RefusedException("this node's certificate expired at " + expires + "; " + CertificateTrouble.NEW_ONE)
-                : CertificateTrouble.ofCalled(failed, other);
+        return expires.isBefore(Instant.now()) ? new PeerRejectedException("this node's certificate expired at " + expires + "; " + CertificateErrors.REISSUE_HINT)
+                : CertificateErrors.explainOutgoing(e, other);
     }
 }

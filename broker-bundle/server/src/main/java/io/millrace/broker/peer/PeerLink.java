@@ -22,69 +22,69 @@ import org.slf4j.LoggerFactory;
 final class PeerLink implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
-    static final long NO_ANSWER = 0;
-    private static final int MOST_WAITING = 4096;
-    private static final byte[] NOTHING = {};
+    static final long ONE_WAY_ID = 0;
+    private static final int MAX_QUEUED = 4096;
+    private static final byte[] EMPTY = {};
 
     private record Outgoing(long id, ByteBuffer frame) {
     }
 
     private final InetSocketAddress address;
     private final Supplier<Hello> hello;
-    private final Recognition recognition;
+    private final PeerAuthenticator authenticator;
     private final IntSupplier oldestVersion;
-    private final LinkedBlockingQueue<Outgoing> waiting = new LinkedBlockingQueue<>(MOST_WAITING);
-    private final Map<Long, CompletableFuture<ByteBuffer>> asked = new ConcurrentHashMap<>();
-    private final AtomicLong lastId = new AtomicLong(NO_ANSWER);
-    private final SignsOfLife signs = new SignsOfLife(() -> ask(Call.ALIVE, NOTHING, SignsOfLife.LIMIT_MILLIS));
+    private final LinkedBlockingQueue<Outgoing> queue = new LinkedBlockingQueue<>(MAX_QUEUED);
+    private final Map<Long, CompletableFuture<ByteBuffer>> pending = new ConcurrentHashMap<>();
+    private final AtomicLong lastId = new AtomicLong(ONE_WAY_ID);
+    private final PeerKeepAlive keepAlive = new PeerKeepAlive(() -> request(Call.PING, EMPTY, PeerKeepAlive.TIMEOUT_MILLIS));
     private volatile PeerStream stream;
     private volatile boolean closed;
 
-    PeerLink(InetSocketAddress address, Supplier<Hello> hello, Recognition recognition, IntSupplier oldestVersion) {
+    PeerLink(InetSocketAddress address, Supplier<Hello> hello, PeerAuthenticator authenticator, IntSupplier oldestVersion) {
         this.oldestVersion = oldestVersion;
         this.address = address;
         this.hello = hello;
-        this.recognition = recognition;
-        Thread.ofVirtual().name("link to node at " + address).start(this::work);
+        this.authenticator = authenticator;
+        Thread.ofVirtual().name("link to node at " + address).start(this::run);
     }
 
     /** Closes another connection to the same node when the node stops responding to keep-alive probes. */
     void watch(PeerStream other) {
-        signs.watch(other);
+        keepAlive.watch(other);
     }
 
-    void tell(Call call, byte[] message) {
+    void sendOneWay(Call call, byte[] message) {
         // Drop the message if the queue is full: it would arrive too late anyway.
-        waiting.offer(new Outgoing(NO_ANSWER, frame(NO_ANSWER, call, message)));
+        queue.offer(new Outgoing(ONE_WAY_ID, frame(ONE_WAY_ID, call, message)));
     }
 
     /**
      * Sends a request. Fails with {@link PeerRejectedException} if the other node rejects it, or with another
      * {@link IOException} if the outcome is unknown.
      */
-    CompletableFuture<ByteBuffer> ask(Call call, byte[] question, long timeoutMillis) {
+    CompletableFuture<ByteBuffer> request(Call call, byte[] payload, long timeoutMillis) {
         long id = lastId.incrementAndGet();
-        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
-        asked.put(id, answer);
-        if (closed || !waiting.offer(new Outgoing(id, frame(id, call, question)))) {
-            answer.completeExceptionally(new IOException("cannot send to the node at " + address + ": the link is closed or its queue is full"));
+        CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
+        pending.put(id, response);
+        if (closed || !queue.offer(new Outgoing(id, frame(id, call, payload)))) {
+            response.completeExceptionally(new IOException("cannot send to the node at " + address + ": the link is closed or its queue is full"));
         }
-        return answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> asked.remove(id));
+        return response.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).whenComplete((_, _) -> pending.remove(id));
     }
 
     private static ByteBuffer frame(long id, Call call, byte[] bytes) {
         return ByteBuffer.allocate(Long.BYTES + 1 + bytes.length).putLong(id).put(call.number()).put(bytes).flip();
     }
 
-    private void work() {
+    private void run() {
         while (!closed) {
             try {
-                Outgoing next = waiting.take();
+                Outgoing next = queue.take();
                 if (closed) {
                     return;
                 }
                 send(next);
-            } catch (InterruptedException stopped) {
+            } catch (InterruptedException e) {
                 return;
             }
         }
@@ -94,28 +94,28 @@ final class PeerLink implements AutoCloseable {
         try {
             PeerStream open = stream;
             if (open == null) {
-                open = PeerServer.call(address, hello.get(), recognition, oldestVersion.getAsInt());
+                open = PeerServer.connect(address, hello.get(), authenticator, oldestVersion.getAsInt());
                 stream = open;
                 PeerStream reading = open;
                 Thread.ofVirtual().name("responses from node at " + address).start(() -> read(reading));
-                signs.watch(reading);
+                keepAlive.watch(reading);
             }
             open.write(next.frame);
-        } catch (IOException | RuntimeException failed) {
-            LOG.debug("cannot send to the node at {}: {}", address, failed.toString());
-            fail(next, failed);
-            ended(stream);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot send to the node at {}: {}", address, e.toString());
+            fail(next, e);
+            disconnect(stream);
             // Fail the queued calls too: their senders time out soon, or retry.
-            for (Outgoing lost = waiting.poll(); lost != null; lost = waiting.poll()) {
-                fail(lost, failed);
+            for (Outgoing lost = queue.poll(); lost != null; lost = queue.poll()) {
+                fail(lost, e);
             }
         }
     }
 
     private void fail(Outgoing lost, Exception reason) {
-        CompletableFuture<ByteBuffer> answer = asked.get(lost.id);
-        if (answer != null) {
-            answer.completeExceptionally(reason);
+        CompletableFuture<ByteBuffer> response = pending.get(lost.id);
+        if (response != null) {
+            response.completeExceptionally(reason);
         }
     }
 
@@ -123,26 +123,26 @@ final class PeerLink implements AutoCloseable {
         try {
             while (true) {
                 ByteBuffer frame = from.read();
-                CompletableFuture<ByteBuffer> answer = asked.get(frame.getLong());
-                boolean refused = frame.get() == CallHost.REFUSAL;
-                if (answer == null) {
+                CompletableFuture<ByteBuffer> response = pending.get(frame.getLong());
+                boolean isRejected = frame.get() == CallServer.REJECTION;
+                if (response == null) {
                     continue;
                 }
-                if (refused) {
-                    answer.completeExceptionally(new RefusedException(StandardCharsets.UTF_8.decode(frame).toString()));
+                if (isRejected) {
+                    response.completeExceptionally(new PeerRejectedException(StandardCharsets.UTF_8.decode(frame).toString()));
                 } else {
-                    answer.complete(frame);
+                    response.complete(frame);
                 }
             }
-        } catch (IOException | RuntimeException gone) {
-            LOG.debug("connection to the node at {} closed: {}", address, gone.toString());
-            ended(from);
-            IOException lost = new IOException("the connection to the node at " + address + " was closed: " + gone.getMessage());
-            asked.values().forEach(answer -> answer.completeExceptionally(lost));
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("connection to the node at {} closed: {}", address, e.toString());
+            disconnect(from);
+            IOException lost = new IOException("the connection to the node at " + address + " was closed: " + e.getMessage());
+            pending.values().forEach(response -> response.completeExceptionally(lost));
         }
     }
 
-    private void ended(PeerStream old) {
+    private void disconnect(PeerStream old) {
         if (old != null) {
             old.close();
             if (stream == old) {
@@ -154,9 +154,9 @@ final class PeerLink implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        ended(stream);
-        waiting.offer(new Outgoing(NO_ANSWER, null));
-        IOException stopped = new IOException("this node is shutting down");
-        asked.values().forEach(answer -> answer.completeExceptionally(stopped));
+        disconnect(stream);
+        queue.offer(new Outgoing(ONE_WAY_ID, null));
+        IOException e = new IOException("this node is shutting down");
+        pending.values().forEach(response -> response.completeExceptionally(e));
     }
 }

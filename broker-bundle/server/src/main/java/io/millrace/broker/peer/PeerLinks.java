@@ -12,25 +12,25 @@ import java.util.function.Supplier;
 public final class PeerLinks implements AutoCloseable {
 
     private final Supplier<Hello> hello;
-    private final Recognition recognition;
+    private final PeerAuthenticator authenticator;
     private final IntSupplier oldestVersion;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
 
     /** @param hello supplies the hello for each new connection */
-    public PeerLinks(Supplier<Hello> hello, Recognition recognition) {
-        this(hello, recognition, () -> 1);
+    public PeerLinks(Supplier<Hello> hello, PeerAuthenticator authenticator) {
+        this(hello, authenticator, () -> 1);
     }
 
     /** @param oldestVersion supplies the oldest acceptable peer protocol version for each new connection */
-    public PeerLinks(Supplier<Hello> hello, Recognition recognition, IntSupplier oldestVersion) {
+    public PeerLinks(Supplier<Hello> hello, PeerAuthenticator authenticator, IntSupplier oldestVersion) {
         this.oldestVersion = oldestVersion;
         this.hello = hello;
-        this.recognition = recognition;
+        this.authenticator = authenticator;
     }
 
     /** @param address {@code host:port} */
     private PeerLink link(String address) {
-        return links.computeIfAbsent(address, to -> new PeerLink(parse(to), hello, recognition, oldestVersion));
+        return links.computeIfAbsent(address, to -> new PeerLink(parse(to), hello, authenticator, oldestVersion));
     }
 
     /** @param address {@code host:port}, an IPv6 address in brackets */
@@ -41,16 +41,16 @@ public final class PeerLinks implements AutoCloseable {
     }
 
     /** Sends a one-way message, which may be lost. */
-    public void tell(String address, Call call, byte[] message) {
-        link(address).tell(call, message);
+    public void sendOneWay(String address, Call call, byte[] message) {
+        link(address).sendOneWay(call, message);
     }
 
     /**
      * Sends a request. Fails with {@link PeerRejectedException} if the other node rejects it, or with another
      * {@link java.io.IOException} or a {@link java.util.concurrent.TimeoutException} if the outcome is unknown.
      */
-    public CompletableFuture<ByteBuffer> ask(String address, Call call, byte[] question, long timeoutMillis) {
-        return link(address).ask(call, question, timeoutMillis);
+    public CompletableFuture<ByteBuffer> request(String address, Call call, byte[] payload, long timeoutMillis) {
+        return link(address).request(call, payload, timeoutMillis);
     }
 
     /** Closes the connection, incoming or outgoing, when the node at that address stops responding to keep-alives. */

@@ -28,15 +28,15 @@ import org.slf4j.LoggerFactory;
 public final class PeerServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
-    private static final int LONGEST_HELLO = 64 * 1024;
+    private static final int MAX_HELLO_BYTES = 64 * 1024;
     /** The prefix of the rejection with which a client listener redirects a node. Part of the protocol. */
-    private static final String ELSEWHERE = "nodes connect at ";
+    private static final String REDIRECT_PREFIX = "nodes connect at ";
     /** A connection that has not completed the handshake by then is closed. */
-    private static final long ENTER_SECONDS = 10;
+    private static final long HANDSHAKE_TIMEOUT_SECONDS = 10;
     /** Each pending handshake is cheap, and a real node completes it in milliseconds. */
-    private static final int MOST_ENTERING = 1_000;
-    private static final int TELL_SECONDS = 10;
-    private static final int MOST_TOLD = 100;
+    private static final int MAX_PENDING_HANDSHAKES = 1_000;
+    private static final int LOG_INTERVAL_SECONDS = 10;
+    private static final int MAX_LOGGED_REASONS = 100;
 
     /** Serves accepted connections. */
     public interface Host {
@@ -56,8 +56,8 @@ public final class PeerServer implements AutoCloseable {
     private final ServerSocketChannel server;
     private final Set<PeerStream> streams = ConcurrentHashMap.newKeySet();
     /** When each rejection reason was last logged. */
-    private final Map<String, Long> told = new ConcurrentHashMap<>();
-    private final AtomicInteger entering = new AtomicInteger();
+    private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
+    private final AtomicInteger pendingHandshakes = new AtomicInteger();
     private volatile boolean closed;
 
     private PeerServer(ServerSocketChannel server) {
@@ -75,13 +75,13 @@ public final class PeerServer implements AutoCloseable {
             try {
                 server.setOption(StandardSocketOptions.SO_REUSEADDR, true);
                 return new PeerServer(server.bind(address));
-            } catch (IOException | RuntimeException taken) {
+            } catch (IOException | RuntimeException e) {
                 server.close();
-                throw taken;
+                throw e;
             }
-        } catch (IOException | RuntimeException taken) {
-            throw new IllegalStateException("cannot listen for other nodes on " + address.getHostString() + ":" + address.getPort() + ": " + taken.getMessage()
-                    + "; stop the program that uses it or set cluster.listen to another address", taken);
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalStateException("cannot listen for other nodes on " + address.getHostString() + ":" + address.getPort() + ": " + e.getMessage()
+                    + "; stop the program that uses it or set cluster.listen to another address", e);
         }
     }
 
@@ -89,8 +89,8 @@ public final class PeerServer implements AutoCloseable {
     public InetSocketAddress address() {
         try {
             return (InetSocketAddress) server.getLocalAddress();
-        } catch (IOException ended) {
-            throw new IllegalStateException("the listener for other nodes is closed", ended);
+        } catch (IOException e) {
+            throw new IllegalStateException("the listener for other nodes is closed", e);
         }
     }
 
@@ -99,36 +99,36 @@ public final class PeerServer implements AutoCloseable {
      *
      * @param authenticator authenticates the connecting nodes
      */
-    public void accept(Host host, Recognition recognition) {
+    public void accept(Host host, PeerAuthenticator authenticator) {
         Thread.ofVirtual().name("peer acceptor").start(() -> {
             while (!closed) {
                 try {
                     SocketChannel channel = server.accept();
-                    Thread.ofVirtual().name("node at " + channel.getRemoteAddress()).start(() -> serve(channel, host, recognition));
-                } catch (ClosedChannelException ended) {
+                    Thread.ofVirtual().name("node at " + channel.getRemoteAddress()).start(() -> serve(channel, host, authenticator));
+                } catch (ClosedChannelException e) {
                     return;
-                } catch (IOException | RuntimeException failed) {
-                    LOG.warn("cannot accept a connection from another node: {}", failed.toString());
+                } catch (IOException | RuntimeException e) {
+                    LOG.warn("cannot accept a connection from another node: {}", e.toString());
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
                 }
             }
         });
     }
 
-    private void serve(SocketChannel channel, Host host, Recognition recognition) {
-        CompletableFuture<Void> entered = PeerStream.closeAfter(ENTER_SECONDS, channel);
+    private void serve(SocketChannel channel, Host host, PeerAuthenticator authenticator) {
+        CompletableFuture<Void> handshakeDone = PeerStream.closeAfter(HANDSHAKE_TIMEOUT_SECONDS, channel);
         try (channel) {
             Hello hello;
             PeerStream stream;
             try {
-                if (entering.incrementAndGet() > MOST_ENTERING) {
+                if (pendingHandshakes.incrementAndGet() > MAX_PENDING_HANDSHAKES) {
                     return;
                 }
-                stream = accepted(channel, recognition);
-                hello = welcome(stream, host);
+                stream = accepted(channel, authenticator);
+                hello = handshake(stream, host);
             } finally {
-                entering.decrementAndGet();
-                entered.complete(null);
+                pendingHandshakes.decrementAndGet();
+                handshakeDone.complete(null);
             }
             streams.add(stream);
             try {
@@ -138,66 +138,66 @@ public final class PeerServer implements AutoCloseable {
             } finally {
                 streams.remove(stream);
             }
-        } catch (RefusedException refused) {
-            tell(refused);
-        } catch (IOException gone) {
-            LOG.debug("{}: {}", Thread.currentThread().getName(), gone.toString());
-        } catch (InterruptedException stopped) {
+        } catch (PeerRejectedException e) {
+            logRejection(e);
+        } catch (IOException e) {
+            LOG.debug("{}: {}", Thread.currentThread().getName(), e.toString());
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException broken) {
-            LOG.error("{}: unexpected error on the peer connection", Thread.currentThread().getName(), broken);
+        } catch (RuntimeException e) {
+            LOG.error("{}: unexpected error on the peer connection", Thread.currentThread().getName(), e);
         }
     }
 
-    private static PeerStream accepted(SocketChannel channel, Recognition recognition) throws IOException {
+    private static PeerStream accepted(SocketChannel channel, PeerAuthenticator authenticator) throws IOException {
         try {
-            return PeerStream.accepted(channel, recognition);
-        } catch (RefusedException refused) {
+            return PeerStream.accepted(channel, authenticator);
+        } catch (PeerRejectedException e) {
             // Drain the input: closing with unread data would reset the connection before the other node reads the
             // reason.
             channel.shutdownOutput();
-            ByteBuffer unread = ByteBuffer.allocate(LONGEST_HELLO);
+            ByteBuffer unread = ByteBuffer.allocate(MAX_HELLO_BYTES);
             while (unread.hasRemaining() && channel.read(unread) >= 0) {
                 LOG.trace("discarded {} bytes from a rejected node", unread.position());
             }
-            throw refused;
+            throw e;
         }
     }
 
     /** Rate-limits the warning, because a rejected node retries immediately and indefinitely. */
-    private void tell(RefusedException refused) {
+    private void logRejection(PeerRejectedException e) {
         long now = System.nanoTime();
-        if (told.size() > MOST_TOLD) {
-            told.clear();
+        if (lastLogged.size() > MAX_LOGGED_REASONS) {
+            lastLogged.clear();
         }
-        Long last = told.get(refused.getMessage());
-        if (last == null || now - last > TimeUnit.SECONDS.toNanos(TELL_SECONDS)) {
-            told.put(refused.getMessage(), now);
-            LOG.warn("{}: connection rejected: {}", Thread.currentThread().getName(), refused.getMessage());
+        Long last = lastLogged.get(e.getMessage());
+        if (last == null || now - last > TimeUnit.SECONDS.toNanos(LOG_INTERVAL_SECONDS)) {
+            lastLogged.put(e.getMessage(), now);
+            LOG.warn("{}: connection rejected: {}", Thread.currentThread().getName(), e.getMessage());
         }
     }
 
     /** Performs the server side of the handshake. Returns null if the connection was rejected. */
-    private Hello welcome(PeerStream stream, Host host) throws IOException {
+    private Hello handshake(PeerStream stream, Host host) throws IOException {
         try {
-            ByteBuffer first = stream.read(LONGEST_HELLO);
+            ByteBuffer first = stream.read(MAX_HELLO_BYTES);
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(first.array(), first.position(), first.remaining()));
             Hello hello = Hello.read(in);
-            stream.negotiated(ProtocolVersions.from(host.oldestVersion()).negotiate(ProtocolVersions.read(in)));
+            stream.setVersion(ProtocolVersions.from(host.oldestVersion()).negotiate(ProtocolVersions.read(in)));
             host.check(hello);
             stream.write(handshakeResponse(""));
             return hello;
-        } catch (RefusedException refused) {
-            tell(refused);
-            stream.write(handshakeResponse(refused.getMessage()));
+        } catch (PeerRejectedException e) {
+            logRejection(e);
+            stream.write(handshakeResponse(e.getMessage()));
             return null;
         }
     }
 
     /** Returns whether the failure indicates that this node uses TLS and the other does not. */
-    public static boolean isOpen(IOException failed) {
-        String told = String.valueOf(failed.getMessage());
-        return failed instanceof EOFException || told.contains("went away") || told.contains("nrecognized SSL message");
+    public static boolean isPlaintextPeer(IOException e) {
+        String message = String.valueOf(e.getMessage());
+        return e instanceof EOFException || message.contains("went away") || message.contains("nrecognized SSL message");
     }
 
     /**
@@ -205,16 +205,16 @@ public final class PeerServer implements AutoCloseable {
      *
      * @param address the peer address, {@code host:port}
      */
-    public static ByteBuffer elsewhere(String address) throws IOException {
-        ByteBuffer answer = handshakeResponse(ELSEWHERE + address);
-        return ByteBuffer.allocate(Integer.BYTES + answer.remaining()).putInt(answer.remaining()).put(answer).flip();
+    public static ByteBuffer redirect(String address) throws IOException {
+        ByteBuffer response = handshakeResponse(REDIRECT_PREFIX + address);
+        return ByteBuffer.allocate(Integer.BYTES + response.remaining()).putInt(response.remaining()).put(response).flip();
     }
 
     /** @param rejection the reason for a rejection; empty if the connection is accepted */
-    private static ByteBuffer handshakeResponse(String refusal) throws IOException {
+    private static ByteBuffer handshakeResponse(String rejection) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.writeUTF(refusal);
+        out.writeUTF(rejection);
         ProtocolVersions.SUPPORTED.write(out);
         return ByteBuffer.wrap(bytes.toByteArray());
     }
@@ -224,51 +224,51 @@ public final class PeerServer implements AutoCloseable {
      *
      * @throws PeerRejectedException if it rejects the connection
      */
-    public static PeerStream call(InetSocketAddress address, Hello hello, Recognition recognition) throws IOException {
-        return call(address, hello, recognition, 1);
+    public static PeerStream connect(InetSocketAddress address, Hello hello, PeerAuthenticator authenticator) throws IOException {
+        return connect(address, hello, authenticator, 1);
     }
 
     /** @param oldest the oldest acceptable peer protocol version */
-    public static PeerStream call(InetSocketAddress address, Hello hello, Recognition recognition, int oldest) throws IOException {
+    public static PeerStream connect(InetSocketAddress address, Hello hello, PeerAuthenticator authenticator, int oldest) throws IOException {
         try {
-            return callOnce(address, hello, recognition, oldest);
-        } catch (RefusedException | ElsewhereException | ConnectException known) {
-            throw known;
-        } catch (IOException failed) {
-            if (recognition.isClosed() && recognition.takesOpen()) {
-                return callOnce(address, hello, Recognition.NONE, oldest);
+            return connectOnce(address, hello, authenticator, oldest);
+        } catch (PeerRejectedException | PeerRedirectException | ConnectException e) {
+            throw e;
+        } catch (IOException e) {
+            if (authenticator.isSecured() && authenticator.allowsPlaintext()) {
+                return connectOnce(address, hello, PeerAuthenticator.NONE, oldest);
             }
-            throw failed;
+            throw e;
         }
     }
 
-    private static PeerStream callOnce(InetSocketAddress address, Hello hello, Recognition recognition, int oldest) throws IOException {
-        PeerStream stream = PeerStream.connect(address, recognition);
-        CompletableFuture<Void> welcomed = PeerStream.closeAfter(ENTER_SECONDS, stream.channel());
+    private static PeerStream connectOnce(InetSocketAddress address, Hello hello, PeerAuthenticator authenticator, int oldest) throws IOException {
+        PeerStream stream = PeerStream.connect(address, authenticator);
+        CompletableFuture<Void> handshakeDone = PeerStream.closeAfter(HANDSHAKE_TIMEOUT_SECONDS, stream.channel());
         try {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(bytes);
             hello.write(out);
             ProtocolVersions.SUPPORTED.write(out);
             stream.write(ByteBuffer.wrap(bytes.toByteArray()));
-            DataInputStream answer = new DataInputStream(new ByteArrayInputStream(stream.read().array()));
-            String refusal = answer.readUTF();
-            if (refusal.startsWith(ELSEWHERE)) {
-                throw new ElsewhereException(refusal.substring(ELSEWHERE.length()));
+            DataInputStream response = new DataInputStream(new ByteArrayInputStream(stream.read().array()));
+            String rejection = response.readUTF();
+            if (rejection.startsWith(REDIRECT_PREFIX)) {
+                throw new PeerRedirectException(rejection.substring(REDIRECT_PREFIX.length()));
             }
-            if (!refusal.isEmpty()) {
-                throw new RefusedException(refusal);
+            if (!rejection.isEmpty()) {
+                throw new PeerRejectedException(rejection);
             }
-            stream.negotiated(ProtocolVersions.from(oldest).negotiate(ProtocolVersions.read(answer)));
+            stream.setVersion(ProtocolVersions.from(oldest).negotiate(ProtocolVersions.read(response)));
             return stream;
-        } catch (SSLException refused) {
+        } catch (SSLException e) {
             stream.close();
-            throw recognition.explained(refused, address);
-        } catch (IOException | RuntimeException failed) {
+            throw authenticator.explain(e, address);
+        } catch (IOException | RuntimeException e) {
             stream.close();
-            throw failed;
+            throw e;
         } finally {
-            welcomed.complete(null);
+            handshakeDone.complete(null);
         }
     }
 
@@ -277,8 +277,8 @@ public final class PeerServer implements AutoCloseable {
         closed = true;
         try {
             server.close();
-        } catch (IOException failed) {
-            LOG.debug("cannot close the peer listener: {}", failed.toString());
+        } catch (IOException e) {
+            LOG.debug("cannot close the peer listener: {}", e.toString());
         }
         streams.forEach(PeerStream::close);
     }

@@ -21,9 +21,9 @@ import org.apache.kafka.common.network.TransferableChannel;
  */
 public final class PeerStream implements AutoCloseable {
 
-    private static final int MOST_BYTES = 256 * 1024 * 1024;
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-    private static final int AGREE_SECONDS = 30;
+    private static final int MAX_FRAME_BYTES = 256 * 1024 * 1024;
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+    private static final int TLS_TIMEOUT_SECONDS = 30;
     private static final int CONNECT_MILLIS = 500;
     /**
      * The first two bytes of a TLS alert (record type 21, major version 3), which is how a TLS peer answers plaintext.
@@ -43,21 +43,21 @@ public final class PeerStream implements AutoCloseable {
     private final SocketChannel channel;
     /** Null on a plaintext connection. */
     private final TlsChannel tls;
-    private final ReentrantLock writing = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
     private final ByteBuffer size = ByteBuffer.allocate(Integer.BYTES);
 
     /** The bytes that were read to detect TLS. Confined to the reading thread. */
-    private ByteBuffer begun;
+    private ByteBuffer prefix;
     /** Set by the handshake, before other threads get the stream. */
     private short version;
 
-    private PeerStream(SocketChannel channel, TlsChannel tls, ByteBuffer begun) {
+    private PeerStream(SocketChannel channel, TlsChannel tls, ByteBuffer prefix) {
         this.channel = channel;
-        this.begun = begun;
+        this.prefix = prefix;
         this.tls = tls;
     }
 
-    private static void set(SocketChannel channel) throws IOException {
+    private static void configure(SocketChannel channel) throws IOException {
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     }
@@ -68,44 +68,44 @@ public final class PeerStream implements AutoCloseable {
      * @param tls null on a plaintext connection
      */
     static PeerStream over(SocketChannel channel, TlsChannel tls) {
-        return new PeerStream(channel, tls, NOTHING);
+        return new PeerStream(channel, tls, EMPTY);
     }
 
     /** Wraps an incoming connection from a node. Blocks until the node is authenticated. */
-    static PeerStream accepted(SocketChannel channel, Recognition recognition) throws IOException {
-        set(channel);
+    static PeerStream accepted(SocketChannel channel, PeerAuthenticator authenticator) throws IOException {
+        configure(channel);
         ByteBuffer first = ByteBuffer.allocate(1);
-        if (recognition.isClosed() && recognition.takesOpen()) {
+        if (authenticator.isSecured() && authenticator.allowsPlaintext()) {
             channel.read(first);
         }
         first.flip();
         // A hello is short, so the first byte of its size is 0. A TLS handshake starts with 22.
-        boolean isOpen = first.hasRemaining() && first.get(0) == 0;
-        return isOpen ? new PeerStream(channel, null, first) : new PeerStream(channel, recognition.called(channel, first), NOTHING);
+        boolean isPlaintext = first.hasRemaining() && first.get(0) == 0;
+        return isPlaintext ? new PeerStream(channel, null, first) : new PeerStream(channel, authenticator.authenticateIncoming(channel, first), EMPTY);
     }
 
     /** @throws IOException if the connection is refused or times out */
-    static PeerStream connect(InetSocketAddress address, Recognition recognition) throws IOException {
+    static PeerStream connect(InetSocketAddress address, PeerAuthenticator authenticator) throws IOException {
         SocketChannel channel = SocketChannel.open();
         try {
             channel.socket().connect(address, CONNECT_MILLIS);
-            set(channel);
-            return new PeerStream(channel, recognition.isClosed() ? agreed(channel, address, recognition) : null, NOTHING);
-        } catch (IOException | RuntimeException failed) {
+            configure(channel);
+            return new PeerStream(channel, authenticator.isSecured() ? tlsHandshake(channel, address, authenticator) : null, EMPTY);
+        } catch (IOException | RuntimeException e) {
             channel.close();
-            throw failed instanceof IOException known ? known : new IOException(failed);
+            throw e instanceof IOException io ? io : new IOException(e);
         }
     }
 
     /** Performs the TLS handshake with a timeout, because the other side may never respond. */
-    private static TlsChannel agreed(SocketChannel channel, InetSocketAddress address, Recognition recognition) throws IOException {
-        CompletableFuture<Void> agreed = closeAfter(AGREE_SECONDS, channel);
+    private static TlsChannel tlsHandshake(SocketChannel channel, InetSocketAddress address, PeerAuthenticator authenticator) throws IOException {
+        CompletableFuture<Void> done = closeAfter(TLS_TIMEOUT_SECONDS, channel);
         try {
-            return recognition.calling(channel, address);
-        } catch (AsynchronousCloseException late) {
-            throw new IOException("the TLS handshake timed out after " + AGREE_SECONDS + " s", late);
+            return authenticator.authenticateOutgoing(channel, address);
+        } catch (AsynchronousCloseException e) {
+            throw new IOException("the TLS handshake timed out after " + TLS_TIMEOUT_SECONDS + " s", e);
         } finally {
-            agreed.complete(null);
+            done.complete(null);
         }
     }
 
@@ -115,28 +115,28 @@ public final class PeerStream implements AutoCloseable {
      * @throws EOFException if the other side has closed the connection
      */
     public ByteBuffer read() throws IOException {
-        return read(MOST_BYTES);
+        return read(MAX_FRAME_BYTES);
     }
 
     /** Like {@link #read()}, into a reusable buffer. The frame is valid until the next read into that buffer. */
-    public ByteBuffer read(FrameBuffer kept) throws IOException {
-        return readBody(kept.room(readSize(MOST_BYTES)));
+    public ByteBuffer read(FrameBuffer buffer) throws IOException {
+        return readBody(buffer.reserve(readSize(MAX_FRAME_BYTES)));
     }
 
     /** Like {@link #read()}, with a lower size limit for a peer that has not completed the handshake. */
-    ByteBuffer read(int most) throws IOException {
-        return readBody(ByteBuffer.allocate(readSize(most)));
+    ByteBuffer read(int maxBytes) throws IOException {
+        return readBody(ByteBuffer.allocate(readSize(maxBytes)));
     }
 
-    private int readSize(int most) throws IOException {
-        fill(size.clear().put(begun));
-        begun = NOTHING;
+    private int readSize(int maxBytes) throws IOException {
+        fill(size.clear().put(prefix));
+        prefix = EMPTY;
         int bytes = size.flip().getInt();
         if (tls == null && bytes >>> Short.SIZE == TLS_ALERT) {
             throw new SSLException("the other node requires TLS");
         }
-        if (bytes < 0 || bytes > most) {
-            throw new IOException("a frame of " + bytes + " bytes; at most " + most + " are allowed on this peer connection");
+        if (bytes < 0 || bytes > maxBytes) {
+            throw new IOException("a frame of " + bytes + " bytes; at most " + maxBytes + " are allowed on this peer connection");
         }
         return bytes;
     }
@@ -162,7 +162,7 @@ public final class PeerStream implements AutoCloseable {
 
     /** @param bytes the number of bytes that the body writes after the head */
     public void write(ByteBuffer head, int bytes, Body body) throws IOException {
-        writing.lock();
+        writeLock.lock();
         try {
             ByteBuffer[] buffers = {ByteBuffer.allocate(Integer.BYTES).putInt(head.remaining() + bytes).flip(), head};
             while (head.hasRemaining() || buffers[0].hasRemaining()) {
@@ -172,9 +172,9 @@ public final class PeerStream implements AutoCloseable {
                     tls.write(buffers, 0, buffers.length);
                 }
             }
-            body.writeTo(tls == null ? new WholeOutput(channel) : new TlsOutput(tls, () -> { }));
+            body.writeTo(tls == null ? new BlockingOutput(channel) : new TlsOutput(tls, () -> { }));
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -193,7 +193,7 @@ public final class PeerStream implements AutoCloseable {
         return version;
     }
 
-    void negotiated(short common) {
+    void setVersion(short common) {
         version = common;
     }
 
@@ -214,8 +214,8 @@ public final class PeerStream implements AutoCloseable {
     /** Closes the channel after the timeout, unless the returned future is completed first. */
     static CompletableFuture<Void> closeAfter(long seconds, SocketChannel channel) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        done.orTimeout(seconds, TimeUnit.SECONDS).whenComplete((_, late) -> {
-            if (late != null) {
+        done.orTimeout(seconds, TimeUnit.SECONDS).whenComplete((_, e) -> {
+            if (e != null) {
                 close(channel);
             }
         });

@@ -20,11 +20,11 @@ record ProtocolVersions(short min, short max) {
         return new ProtocolVersions((short) Math.max(oldest, SUPPORTED.min), SUPPORTED.max);
     }
 
-    /** @throws RefusedException if the ranges do not overlap */
-    short negotiate(ProtocolVersions other) throws RefusedException {
+    /** @throws PeerRejectedException if the ranges do not overlap */
+    short negotiate(ProtocolVersions other) throws PeerRejectedException {
         short common = (short) Math.min(max, other.max);
         if (common < Math.max(min, other.min)) {
-            throw new RefusedException("the nodes have no version of the peer protocol in common (" + other + " and "
+            throw new PeerRejectedException("the nodes have no version of the peer protocol in common (" + other + " and "
                     + this + "); upgrade the older node."
                     + " A cluster rejects an earlier release once all its nodes have run a later one");
         }

@@ -16,7 +16,7 @@ public record Assigned(Uuid topic, int index, PartitionState state, ClusterNodes
 
     public static Assigned of(ClusterImage image, TopicImage topic, int index) {
         PartitionState state = image.partition(topic, index);
-        return new Assigned(topic.id(), index, state, image.nodes(), Replication.minIsr(image, topic, state.established()));
+        return new Assigned(topic.id(), index, state, image.nodes(), Replication.minIsr(image, topic, state.establishedReplicaCount()));
     }
 
     /** Whether the ISR is large enough for {@code acks=all}. If not, such a request is rejected before any write. */

@@ -1,9 +1,9 @@
 package io.millrace.broker.replica;
 
 import io.millrace.broker.control.Decision;
-import io.millrace.broker.control.DiskTrouble;
+import io.millrace.broker.control.DiskFailure;
 import io.millrace.broker.control.IsrChange;
-import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ImageChangedException;
 import io.millrace.broker.metadata.Images;
@@ -58,7 +58,7 @@ final class IsrWishes implements AutoCloseable {
 
     private void look() {
         leaderships.get().stream().filter(leadership -> !leadership.log().takesRecords()).forEach(this::handOver);
-        Map<IsrWish, Leadership> wishes = new LinkedHashMap<>();
+        Map<IsrChangeRequest, Leadership> wishes = new LinkedHashMap<>();
         leaderships.get().forEach(leadership -> leadership.wish().ifPresent(wish -> wishes.put(wish, leadership)));
         if (!wishes.isEmpty()) {
             answers(wishes.keySet()).forEach((wish, error) -> wishes.get(wish).answered(wish, error));
@@ -67,7 +67,7 @@ final class IsrWishes implements AutoCloseable {
 
     private void handOver(Leadership leadership) {
         ClusterImage now = images.image();
-        List<MetadataRecord> records = now.topic(leadership.log().topicId()).map(topic -> DiskTrouble.withdrawn(now, topic,
+        List<MetadataRecord> records = now.topic(leadership.log().topicId()).map(topic -> DiskFailure.withdraw(now, topic,
                 leadership.log().topicPartition().partition(), self, !leadership.log().isOnline())).orElse(List.of());
         try {
             if (!records.isEmpty()) {
@@ -79,12 +79,12 @@ final class IsrWishes implements AutoCloseable {
         }
     }
 
-    private Map<IsrWish, Errors> answers(Collection<IsrWish> wishes) {
+    private Map<IsrChangeRequest, Errors> answers(Collection<IsrChangeRequest> wishes) {
         while (true) {
             ClusterImage now = images.image();
-            Map<IsrWish, Errors> answers = new LinkedHashMap<>();
+            Map<IsrChangeRequest, Errors> answers = new LinkedHashMap<>();
             List<MetadataRecord> records = new ArrayList<>();
-            for (IsrWish wish : wishes) {
+            for (IsrChangeRequest wish : wishes) {
                 Decision decision = IsrChange.decide(now, wish);
                 answers.put(wish, decision.error());
                 records.addAll(decision.records());

@@ -1,6 +1,6 @@
 package io.millrace.broker.replica;
 
-import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.replica.FollowerProgress.Goal;
@@ -202,7 +202,7 @@ public final class LeaderState {
      * ISR expansion for those that have caught up. {@link #answered} must follow, with any error if there is no
      * response.
      */
-    public Optional<IsrWish> wish(long now) {
+    public Optional<IsrChangeRequest> wish(long now) {
         if (asking || ended) {
             return Optional.empty();
         }
@@ -219,11 +219,11 @@ public final class LeaderState {
         asking = true;
         wished.addAll(members.keySet());
         PartitionState state = assigned.state();
-        return Optional.of(new IsrWish(assigned.topic(), assigned.index(), self, members.get(self), state.leaderEpoch(), state.partitionEpoch(), members));
+        return Optional.of(new IsrChangeRequest(assigned.topic(), assigned.index(), self, members.get(self), state.leaderEpoch(), state.partitionEpoch(), members));
     }
 
     /** Handles the controller's response to an ISR change. The change takes effect only when the image has it. */
-    public void answered(IsrWish wish, Errors error) {
+    public void answered(IsrChangeRequest wish, Errors error) {
         boolean isCurrent = wish.partitionEpoch() == assigned.state().partitionEpoch();
         // These results mean that a newer partition state will arrive.
         boolean isOver = error == Errors.NONE || error == Errors.INVALID_UPDATE_VERSION || error == Errors.FENCED_LEADER_EPOCH;

@@ -1,6 +1,6 @@
 package io.millrace.broker.replica;
 
-import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.log.follow.Commitment;
 import java.util.List;
@@ -129,7 +129,7 @@ final class Leadership implements Commitment {
         });
     }
 
-    /** @see io.millrace.broker.metadata.ReplicaRoles#deleted */
+    /** @see io.millrace.broker.metadata.ReplicaRoles#onRecordsDeleted */
     CompletableFuture<Errors> deleted(long offset) {
         CompletableFuture<Errors> told = new CompletableFuture<>();
         step(() -> state.awaitDeleted(offset, told::complete));
@@ -213,7 +213,7 @@ final class Leadership implements Commitment {
     }
 
     /** Returns the ISR change to request, if one is needed. {@link #answered} must follow. */
-    Optional<IsrWish> wish() {
+    Optional<IsrChangeRequest> wish() {
         if (!log.isOnline()) {
             // Without the log it is impossible to know which followers have caught up.
             return Optional.empty();
@@ -226,7 +226,7 @@ final class Leadership implements Commitment {
         }
     }
 
-    void answered(IsrWish wish, Errors error) {
+    void answered(IsrChangeRequest wish, Errors error) {
         step(() -> state.answered(wish, error));
     }
 

@@ -1,6 +1,6 @@
 package io.millrace.broker.replica;
 
-import io.millrace.broker.control.DiskTrouble;
+import io.millrace.broker.control.DiskFailure;
 import io.millrace.broker.log.PartitionLog;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ImageChangedException;
@@ -78,7 +78,7 @@ final class ReplicaRepair implements AutoCloseable {
         }
         ClusterImage image = images.image();
         List<MetadataRecord> records = image.topic(log.topicId())
-                .map(topic -> DiskTrouble.damaged(image, topic, log.topicPartition().partition(), self))
+                .map(topic -> DiskFailure.onLogDamage(image, topic, log.topicPartition().partition(), self))
                 .orElse(List.of());
         try {
             if (!records.isEmpty()) {

@@ -77,7 +77,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     }
 
     @Override
-    public void lead(PartitionLog log, ClusterImage image, TopicImage topic) {
+    public void becomeLeader(PartitionLog log, ClusterImage image, TopicImage topic) {
         PartitionId id = id(log, topic);
         Assigned assigned = Assigned.of(image, topic, id.index());
         assigned(id, log, image, assigned.state());
@@ -92,7 +92,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     }
 
     @Override
-    public void follow(PartitionLog log, ClusterImage image, TopicImage topic) {
+    public void becomeFollower(PartitionLog log, ClusterImage image, TopicImage topic) {
         PartitionId id = id(log, topic);
         PartitionState state = image.partition(topic, id.index());
         assigned(id, log, image, state);
@@ -203,7 +203,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     }
 
     @Override
-    public void leave(TopicPartition partition) {
+    public void stopReplica(TopicPartition partition) {
         PartitionId id = ids.remove(partition);
         if (id != null) {
             endLeadership(id);
@@ -217,7 +217,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Errors> deleted(PartitionLog log, long offset) {
+    public CompletableFuture<Errors> onRecordsDeleted(PartitionLog log, long offset) {
         Leadership leadership = leaderships.get(new PartitionId(log.topicId(), log.topicPartition().partition()));
         return leadership == null ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER) : leadership.deleted(offset);
     }

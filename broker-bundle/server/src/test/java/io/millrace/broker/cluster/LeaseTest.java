@@ -9,19 +9,19 @@ class LeaseTest {
 
     private long now;
     private int changes;
-    private Runnable whileItBeats = () -> { };
+    private Runnable duringHeartbeat = () -> { };
     private final Lease lease = new Lease(() -> {
-        whileItBeats.run();
+        duringHeartbeat.run();
         return false;
-    }, LeaseTimes.STANDARD, () -> changes++, () -> now);
+    }, LeaseTimes.DEFAULT, () -> changes++, () -> now);
 
     @Test
-    void whoWasToldNoHearsOfALeaseThatEndedAndCameBackWithinOneHeartbeat() throws InterruptedException {
+    void listenersAreNotifiedIfTheLeaseExpiresAndIsRenewedWithinOneHeartbeat() throws InterruptedException {
         lease.renew();
         assertThat(changes).isEqualTo(1);
 
         now = 400;
-        whileItBeats = () -> {
+        duringHeartbeat = () -> {
             now = 1_600;
             assertThat(lease.isValid()).isFalse();
         };
@@ -29,7 +29,7 @@ class LeaseTest {
         assertThat(lease.isValid()).isTrue();
         assertThat(changes).isEqualTo(2);
 
-        whileItBeats = () -> { };
+        duringHeartbeat = () -> { };
         lease.renew();
         assertThat(changes).as("no notification while the lease stays valid").isEqualTo(2);
     }

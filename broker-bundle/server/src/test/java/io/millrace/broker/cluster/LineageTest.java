@@ -23,12 +23,12 @@ class LineageTest {
     }
 
     @Test
-    void anotherClusterHasNoSay() {
+    void aLineageNeverYieldsToAnotherCluster() {
         assertThat(ORIGINAL.yieldsTo(new Lineage("another", FIRST.recoveries()))).isFalse();
     }
 
     @Test
-    void withoutARecoveryPeersCompareWhatEarlierReleasesDo() {
+    void withoutARecoveryTheNameIsTheClusterId() {
         assertThat(ORIGINAL.name()).isEqualTo("cluster");
     }
 }

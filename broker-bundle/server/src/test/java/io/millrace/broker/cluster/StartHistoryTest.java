@@ -43,11 +43,11 @@ class StartHistoryTest {
         run(FIRST, List.of(logs));
         byte[] backup = Files.readAllBytes(logs.resolve("incarnations"));
         run(SECOND, List.of());
-        assertThat(new StartHistory(data).isOldCopy(logs)).isFalse();
+        assertThat(new StartHistory(data).isStaleCopy(logs)).isFalse();
 
         run(THIRD, List.of(logs));
         Files.write(logs.resolve("incarnations"), backup);
-        assertThat(new StartHistory(data).isOldCopy(logs)).isTrue();
+        assertThat(new StartHistory(data).isStaleCopy(logs)).isTrue();
     }
 
     @Test

@@ -41,9 +41,9 @@ class VotersTest {
     }
 
     @Test
-    void aNodeThatDoesNotLeadDecidesNothingByItsMetadata(@TempDir Path directory) {
+    void onlyTheQuorumLeaderReconcilesTheVoters(@TempDir Path directory) {
         Member self = new Member(1, new Uuid(0, 1), "host:1", false);
-        AgreedImages images = new AgreedImages((_, _, _) -> {}, (_, _, _) -> {});
+        ReplicatedMetadata images = new ReplicatedMetadata((_, _, _) -> {}, (_, _, _) -> {});
         try (Quorum quorum = Quorum.join(directory, self, images, (_, _) -> {})) {
             Voters.reconcile(quorum, () -> fail("metadata that may be behind was consulted"));
         }

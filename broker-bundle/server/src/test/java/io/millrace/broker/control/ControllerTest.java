@@ -2,7 +2,7 @@ package io.millrace.broker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
 import io.millrace.broker.metadata.PartitionState;
@@ -47,7 +47,7 @@ class ControllerTest {
     private Errors commit(Decision decision) {
         image = image.with(decision.records());
         index += decision.records().size();
-        controller.follow(image, index);
+        controller.onCommit(image, index);
         return decision.error();
     }
 
@@ -59,29 +59,29 @@ class ControllerTest {
         return image.nodes().node(node).orElseThrow().epoch();
     }
 
-    private Errors beat(int node, long now) {
+    private Errors heartbeat(int node, long now) {
         return commit(controller.heartbeat(new Heartbeat(node, epoch(node), index), now));
     }
 
-    private static Registration restarted(int node, int process, int disk, long previousEpoch, Kept kept) {
-        return new Registration(node, process(process), List.of(), null, List.of(disk(disk)), Map.of(), previousEpoch, kept);
+    private static Registration restarted(int node, int process, int disk, long previousEpoch, LogCondition logCondition) {
+        return new Registration(node, process(process), List.of(), null, List.of(disk(disk)), Map.of(), previousEpoch, logCondition);
     }
 
-    private IsrWish wish(int partitionEpoch, Integer... isr) {
+    private IsrChangeRequest isrRequest(int partitionEpoch, Integer... isr) {
         Map<Integer, Long> members = new TreeMap<>();
         for (int node : isr) {
             members.put(node, epoch(node));
         }
-        return new IsrWish(TOPIC, 0, state().leader(), epoch(state().leader()), state().leaderEpoch(), partitionEpoch, members);
+        return new IsrChangeRequest(TOPIC, 0, state().leader(), epoch(state().leader()), state().leaderEpoch(), partitionEpoch, members);
     }
 
     @Test
-    void aSilentNodeLosesWhatItLeads() {
-        beat(2, 60);
-        beat(3, 60);
+    void aNodeWithoutHeartbeatsIsFencedAndLosesItsLeaderships() {
+        heartbeat(2, 60);
+        heartbeat(3, 60);
         assertThat(controller.nextDeadline()).isEqualTo(100);
-        assertThat(controller.onTime(99).records()).isEmpty();
-        commit(controller.onTime(100));
+        assertThat(controller.fenceExpired(99).records()).isEmpty();
+        commit(controller.fenceExpired(100));
         assertThat(image.nodes().live()).containsExactly(2, 3);
         assertThat(state().leader()).isEqualTo(2);
         assertThat(state().leaderEpoch()).isEqualTo(1);
@@ -89,128 +89,128 @@ class ControllerTest {
     }
 
     @Test
-    void aSilentNodeIsFencedThoughAnotherChangeCameBeforeTheFirstTry() {
-        beat(2, 60);
-        beat(3, 60);
-        assertThat(controller.onTime(100).records()).as("records that are never committed").isNotEmpty();
-        commit(controller.alter(wish(0, 1, 2)));
+    void fencingIsRetriedIfAnotherChangeCommitsFirst() {
+        heartbeat(2, 60);
+        heartbeat(3, 60);
+        assertThat(controller.fenceExpired(100).records()).as("records that are never committed").isNotEmpty();
+        commit(controller.alterIsr(isrRequest(0, 1, 2)));
 
-        commit(controller.onTime(100));
+        commit(controller.fenceExpired(100));
 
         assertThat(image.nodes().live()).containsExactly(2, 3);
         assertThat(state().leader()).isEqualTo(2);
-        assertThat(controller.onTime(101).records()).isEmpty();
+        assertThat(controller.fenceExpired(101).records()).isEmpty();
     }
 
     @Test
-    void aNodeThatTheControllerBeforeLetInIsFencedWhenItIsSilent() {
-        commit(controller.gone(1, 1));
+    void aNodeUnfencedByThePreviousControllerIsFencedWhenItsLeaseExpires() {
+        commit(controller.fenceBroker(1, 1));
         Decision late = controller.heartbeat(new Heartbeat(1, 1, index), 10);
         controller = new Controller(image, index, TIMES, 20);
         commit(late);
-        assertThat(controller.onTime(30).records()).isEmpty();
-        beat(2, 90);
-        beat(3, 90);
+        assertThat(controller.fenceExpired(30).records()).isEmpty();
+        heartbeat(2, 90);
+        heartbeat(3, 90);
 
-        commit(controller.onTime(130));
+        commit(controller.fenceExpired(130));
 
         assertThat(image.nodes().live()).containsExactly(2, 3);
     }
 
     /** The node may have missed that its partitions have new leaders. */
     @Test
-    void aFencedNodeComesBackWhenItKnowsThatItWasFenced() {
+    void aNodeIsUnfencedOnlyAfterItHasAppliedItsFencing() {
         long before = index;
-        commit(controller.gone(1, 1));
+        commit(controller.fenceBroker(1, 1));
         assertThat(commit(controller.heartbeat(new Heartbeat(1, 1, before), 10))).isEqualTo(Errors.NONE);
         assertThat(image.nodes().isLive(1)).isFalse();
-        beat(1, 20);
+        heartbeat(1, 20);
         assertThat(image.nodes().isLive(1)).isTrue();
         assertThat(state().leader()).as("unfencing does not change the leader").isEqualTo(2);
     }
 
     /** KIP-966. */
     @Test
-    void whoWasInSyncWhenTooFewWereStaysEligible() {
-        commit(controller.gone(3, 3));
-        commit(controller.gone(2, 2));
+    void aReplicaJoinsTheElrWhenTheIsrShrinksBelowTheMinimum() {
+        commit(controller.fenceBroker(3, 3));
+        commit(controller.fenceBroker(2, 2));
         assertThat(state().isr()).containsExactly(1);
         assertThat(state().elr()).containsExactly(2);
-        commit(controller.gone(1, 1));
+        commit(controller.fenceBroker(1, 1));
         assertThat(state().hasLeader()).isFalse();
-        beat(3, 10);
+        heartbeat(3, 10);
         assertThat(state().hasLeader()).as("node 3 lacks records").isFalse();
-        beat(2, 20);
+        heartbeat(2, 20);
         assertThat(state().leader()).isEqualTo(2);
     }
 
     @Test
-    void whoLostItsDiskIsNotEligible() {
-        commit(controller.gone(3, 3));
-        commit(controller.gone(2, 2));
-        commit(controller.gone(1, 1));
-        assertThat(commit(controller.register(restarted(2, 12, 12, -1, Kept.LESS), 10))).isEqualTo(Errors.NONE);
-        beat(2, 20);
+    void aReplicaThatLostItsDiskLeavesTheElr() {
+        commit(controller.fenceBroker(3, 3));
+        commit(controller.fenceBroker(2, 2));
+        commit(controller.fenceBroker(1, 1));
+        assertThat(commit(controller.register(restarted(2, 12, 12, -1, LogCondition.DAMAGED), 10))).isEqualTo(Errors.NONE);
+        heartbeat(2, 20);
         assertThat(state().hasLeader()).isFalse();
         assertThat(state().elr()).containsExactly(1);
-        commit(Decision.done(UncleanElection.of(image, image.topic(TOPIC).orElseThrow(), 0, Map.of())));
+        commit(Decision.accepted(UncleanLeaderElection.of(image, image.topic(TOPIC).orElseThrow(), 0, Map.of())));
         assertThat(state().leader()).as("after an unclean leader election").isEqualTo(2);
     }
 
     @Test
-    void whoWasKilledHasWhatWasAcknowledged() {
-        commit(controller.gone(3, 3));
-        commit(controller.gone(2, 2));
-        commit(controller.gone(1, 1));
-        commit(controller.register(restarted(1, 11, 1, 1, Kept.DURABLE), 10));
-        beat(1, 20);
+    void aKilledReplicaStillHasTheAcknowledgedRecords() {
+        commit(controller.fenceBroker(3, 3));
+        commit(controller.fenceBroker(2, 2));
+        commit(controller.fenceBroker(1, 1));
+        commit(controller.register(restarted(1, 11, 1, 1, LogCondition.UNCLEAN), 10));
+        heartbeat(1, 20);
         assertThat(state().leader()).isEqualTo(1);
         assertThat(epoch(1)).isEqualTo(4);
     }
 
     @Test
-    void aSecondProcessOfTheSameIdIsRefusedAsLongAsTheFirstHasALease() {
-        beat(2, 90);
-        beat(3, 90);
-        assertThat(commit(controller.register(restarted(1, 11, 11, -1, Kept.ALL), 99))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
-        assertThat(commit(controller.register(restarted(1, 11, 11, -1, Kept.ALL), 100))).isEqualTo(Errors.NONE);
+    void aDuplicateRegistrationIsRejectedWhileTheFirstProcessHasALease() {
+        heartbeat(2, 90);
+        heartbeat(3, 90);
+        assertThat(commit(controller.register(restarted(1, 11, 11, -1, LogCondition.CLEAN), 99))).isEqualTo(Errors.DUPLICATE_BROKER_REGISTRATION);
+        assertThat(commit(controller.register(restarted(1, 11, 11, -1, LogCondition.CLEAN), 100))).isEqualTo(Errors.NONE);
     }
 
     @Test
-    void whoIsRegisteredAnewLeadsNothingByTheFormerRegistration() {
-        beat(2, 5);
-        beat(3, 5);
-        assertThat(commit(controller.register(restarted(1, 11, 1, 1, Kept.ALL), 10))).isEqualTo(Errors.NONE);
+    void aNewRegistrationFencesThePreviousBrokerEpoch() {
+        heartbeat(2, 5);
+        heartbeat(3, 5);
+        assertThat(commit(controller.register(restarted(1, 11, 1, 1, LogCondition.CLEAN), 10))).isEqualTo(Errors.NONE);
         assertThat(state().leader()).isEqualTo(2);
         assertThat(commit(controller.heartbeat(new Heartbeat(1, 1, index), 20))).isEqualTo(Errors.STALE_BROKER_EPOCH);
         assertThat(commit(controller.heartbeat(new Heartbeat(9, 1, index), 20))).isEqualTo(Errors.BROKER_ID_NOT_REGISTERED);
     }
 
     @Test
-    void aLeaderGetsTheIsrItAsksForOnlyIfThePartitionIsAsItKnows() {
-        IsrWish wish = wish(0, 1, 2);
-        assertThat(commit(controller.alter(wish))).isEqualTo(Errors.NONE);
+    void anIsrChangeNeedsTheCurrentBrokerLeaderAndPartitionEpochs() {
+        IsrChangeRequest request = isrRequest(0, 1, 2);
+        assertThat(commit(controller.alterIsr(request))).isEqualTo(Errors.NONE);
         assertThat(state().isr()).containsExactly(1, 2);
         assertThat(state().partitionEpoch()).isEqualTo(1);
         assertThat(state().leaderEpoch()).isZero();
-        assertThat(commit(controller.alter(wish))).isEqualTo(Errors.INVALID_UPDATE_VERSION);
-        assertThat(commit(controller.alter(wish(2, 1, 2)))).isEqualTo(Errors.NOT_CONTROLLER);
-        assertThat(commit(controller.alter(wish(1, 2, 3)))).as("without the leader").isEqualTo(Errors.INVALID_REQUEST);
-        IsrWish withThree = wish(1, 1, 2, 3);
-        commit(controller.gone(3, 3));
-        assertThat(commit(controller.alter(withThree))).isEqualTo(Errors.INELIGIBLE_REPLICA);
-        commit(controller.gone(1, 1));
-        assertThat(commit(controller.alter(withThree))).isEqualTo(Errors.STALE_BROKER_EPOCH);
-        beat(1, 50);
-        assertThat(commit(controller.alter(withThree))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
-        assertThat(commit(controller.alter(new IsrWish(new Uuid(9, 9), 0, 1, 1, 0, 0, Map.of())))).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
+        assertThat(commit(controller.alterIsr(request))).isEqualTo(Errors.INVALID_UPDATE_VERSION);
+        assertThat(commit(controller.alterIsr(isrRequest(2, 1, 2)))).isEqualTo(Errors.NOT_CONTROLLER);
+        assertThat(commit(controller.alterIsr(isrRequest(1, 2, 3)))).as("without the leader").isEqualTo(Errors.INVALID_REQUEST);
+        IsrChangeRequest withThree = isrRequest(1, 1, 2, 3);
+        commit(controller.fenceBroker(3, 3));
+        assertThat(commit(controller.alterIsr(withThree))).isEqualTo(Errors.INELIGIBLE_REPLICA);
+        commit(controller.fenceBroker(1, 1));
+        assertThat(commit(controller.alterIsr(withThree))).isEqualTo(Errors.STALE_BROKER_EPOCH);
+        heartbeat(1, 50);
+        assertThat(commit(controller.alterIsr(withThree))).isEqualTo(Errors.FENCED_LEADER_EPOCH);
+        assertThat(commit(controller.alterIsr(new IsrChangeRequest(new Uuid(9, 9), 0, 1, 1, 0, 0, Map.of())))).isEqualTo(Errors.UNKNOWN_TOPIC_ID);
     }
 
     @Test
-    void aNewControllerGivesEveryNodeAWholeLease() {
+    void aNewControllerGrantsEveryNodeAFullLease() {
         Controller next = new Controller(image, index, TIMES, 1_000);
-        assertThat(next.onTime(1_099).records()).isEmpty();
-        assertThat(next.onTime(1_100).records()).contains(new MetadataRecord.NodeFenced(1, true), new MetadataRecord.NodeFenced(3, true));
+        assertThat(next.fenceExpired(1_099).records()).isEmpty();
+        assertThat(next.fenceExpired(1_100).records()).contains(new MetadataRecord.NodeFenced(1, true), new MetadataRecord.NodeFenced(3, true));
     }
 
     @Test
@@ -219,12 +219,12 @@ class ControllerTest {
         image = image.with(List.of(new MetadataRecord.TopicCreated(single, "single", 1, 0, Map.of()),
                 new MetadataRecord.PartitionSet(single, 0, PartitionState.created(List.of(3)))));
         controller = new Controller(image, index, TIMES, 0);
-        beat(1, 5);
-        beat(2, 5);
-        commit(controller.register(restarted(3, 13, 13, 3, Kept.LESS), 10));
+        heartbeat(1, 5);
+        heartbeat(2, 5);
+        commit(controller.register(restarted(3, 13, 13, 3, LogCondition.DAMAGED), 10));
         TopicImage topic = image.topic(single).orElseThrow();
         assertThat(image.partition(topic, 0).hasLeader()).isFalse();
-        beat(3, 20);
+        heartbeat(3, 20);
         assertThat(image.partition(topic, 0).leader()).isEqualTo(3);
     }
 }

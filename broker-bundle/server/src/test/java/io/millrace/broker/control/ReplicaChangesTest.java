@@ -44,7 +44,7 @@ class ReplicaChangesTest {
         image = image.with(PartitionInvariants.enforce(image, records));
     }
 
-    private void given(Map<String, String> config, PartitionState state) {
+    private void createTopic(Map<String, String> config, PartitionState state) {
         commit(new MetadataRecord.TopicCreated(TOPIC, "orders", 1, 0, config), new PartitionSet(TOPIC, 0, state));
     }
 
@@ -58,7 +58,7 @@ class ReplicaChangesTest {
 
     @Test
     void theLeaderEpochRisesWhenAReplicaIsRemoved() {
-        given(Map.of(), PartitionState.created(List.of(1, 2)));
+        createTopic(Map.of(), PartitionState.created(List.of(1, 2)));
         commit(new PartitionSet(TOPIC, 0, Reassignment.begin(image, topic(), 0, List.of(1))));
         assertThat(state().leaderEpoch()).isZero();
         commit(Reassignment.completed(image));
@@ -68,7 +68,7 @@ class ReplicaChangesTest {
 
     @Test
     void loweringMinIsrOfTheTopicEmptiesTheElr() {
-        given(Map.of("min.insync.replicas", "2"),
+        createTopic(Map.of("min.insync.replicas", "2"),
                 new PartitionState(List.of(1, 2), NONE, NONE, List.of(1), List.of(2), 1, 0, 0));
         commit(new TopicConfigured(TOPIC, Map.of("min.insync.replicas", "2", "retention.ms", "5")));
         assertThat(state().elr()).containsExactly(2);
@@ -78,7 +78,7 @@ class ReplicaChangesTest {
 
     @Test
     void loweringMinIsrOfTheClusterEmptiesTheElr() {
-        given(Map.of(), new PartitionState(List.of(1, 2, 3), NONE, NONE, List.of(1), List.of(2), 1, 0, 0));
+        createTopic(Map.of(), new PartitionState(List.of(1, 2, 3), NONE, NONE, List.of(1), List.of(2), 1, 0, 0));
         commit(new MetadataRecord.ResourceConfigured(
                 new ConfigResource(ConfigResource.Type.BROKER, ""), Map.of("min.insync.replicas", "1")));
         assertThat(state().elr()).isEmpty();
@@ -86,12 +86,12 @@ class ReplicaChangesTest {
 
     @Test
     void aCancelKeepsTheNewReplicaThatAloneHasAllRecordsUntilTheOriginalHasCaughtUp() {
-        given(Map.of(), new PartitionState(List.of(2, 3, 1), List.of(2, 3), List.of(1), NONE, List.of(2), NO_LEADER, 2, 5));
+        createTopic(Map.of(), new PartitionState(List.of(2, 3, 1), List.of(2, 3), List.of(1), NONE, List.of(2), NO_LEADER, 2, 5));
         commit(new PartitionSet(TOPIC, 0, Reassignment.cancelled(image, topic(), 0)));
         assertThat(state().replicas()).containsExactly(1, 2);
         assertThat(state().elr()).containsExactly(2);
 
-        commit(new PartitionSet(TOPIC, 0, state().ledBy(2, List.of(2), NONE)));
+        commit(new PartitionSet(TOPIC, 0, state().withLeader(2, List.of(2), NONE)));
         assertThat(Reassignment.completed(image)).isEmpty();
         commit(new PartitionSet(TOPIC, 0, state().withIsr(List.of(1, 2), NONE)));
         commit(Reassignment.completed(image));
@@ -101,25 +101,25 @@ class ReplicaChangesTest {
 
     @Test
     void aCancelDropsTheNewReplicasAtOnceIfTheOriginalOneLeads() {
-        given(Map.of(), new PartitionState(List.of(2, 3, 1), List.of(2, 3), List.of(1), List.of(2, 1), NONE, 1, 0, 5));
+        createTopic(Map.of(), new PartitionState(List.of(2, 3, 1), List.of(2, 3), List.of(1), List.of(2, 1), NONE, 1, 0, 5));
         PartitionState cancelled = Reassignment.cancelled(image, topic(), 0);
         assertThat(cancelled.replicas()).containsExactly(1);
-        assertThat(Reassignment.isUnderWay(cancelled)).isFalse();
+        assertThat(Reassignment.isInProgress(cancelled)).isFalse();
     }
 
     @Test
     void theRequestedReplicationFactorOutlivesAnUnregisteredNodeAndIsRestored() {
-        given(Map.of(), PartitionState.created(List.of(1, 2, 3), List.of(1, 2)));
+        createTopic(Map.of(), PartitionState.created(List.of(1, 2, 3), List.of(1, 2)));
         commit(new MetadataRecord.ReplicationFixed(TOPIC), new NodeFenced(3, true), new NodeFenced(4, true));
         commit(NodeRemoval.of(image, 3));
         assertThat(ReplicaReplacement.next(image)).isEmpty();
         assertThat(state().replicas()).containsExactly(1, 2, 3);
-        assertThat(Replication.minIsr(image, topic(), state().established())).isEqualTo(2);
+        assertThat(Replication.minIsr(image, topic(), state().establishedReplicaCount())).isEqualTo(2);
 
         commit(new NodeFenced(4, false));
         commit(ReplicaReplacement.next(image));
         assertThat(ReplicaReplacement.next(image)).isEmpty();
-        assertThat(Replication.minIsr(image, topic(), state().established())).isEqualTo(2);
+        assertThat(Replication.minIsr(image, topic(), state().establishedReplicaCount())).isEqualTo(2);
         commit(new PartitionSet(TOPIC, 0, state().withIsr(List.of(1, 2, 4), NONE)));
         commit(Reassignment.completed(image));
         assertThat(state().replicas()).containsExactlyInAnyOrder(1, 2, 4);
@@ -127,7 +127,7 @@ class ReplicaChangesTest {
 
     @Test
     void theLastNodeWithAllRecordsIsNotUnregistered() {
-        given(Map.of(), new PartitionState(List.of(2, 1), NONE, NONE, NONE, List.of(2), NO_LEADER, 1, 2));
+        createTopic(Map.of(), new PartitionState(List.of(2, 1), NONE, NONE, NONE, List.of(2), NO_LEADER, 1, 2));
         commit(new NodeFenced(2, true));
         assertThatThrownBy(() -> NodeRemoval.of(image, 2))
                 .isInstanceOf(InvalidRequestException.class)
@@ -136,13 +136,13 @@ class ReplicaChangesTest {
 
     @Test
     void aTopicsSettingForUncleanElectionsOverridesTheDefault() {
-        given(Map.of(), PartitionState.created(List.of(1, 2)));
-        assertThat(UncleanElection.isEnabled(topic(), false)).isFalse();
-        assertThat(UncleanElection.isEnabled(topic(), true)).isTrue();
+        createTopic(Map.of(), PartitionState.created(List.of(1, 2)));
+        assertThat(UncleanLeaderElection.isEnabled(topic(), false)).isFalse();
+        assertThat(UncleanLeaderElection.isEnabled(topic(), true)).isTrue();
 
-        commit(new TopicConfigured(TOPIC, Map.of(UncleanElection.ENABLE, "false")));
-        assertThat(UncleanElection.isEnabled(topic(), true)).isFalse();
-        commit(new TopicConfigured(TOPIC, Map.of(UncleanElection.ENABLE, "true")));
-        assertThat(UncleanElection.isEnabled(topic(), false)).isTrue();
+        commit(new TopicConfigured(TOPIC, Map.of(UncleanLeaderElection.ENABLE, "false")));
+        assertThat(UncleanLeaderElection.isEnabled(topic(), true)).isFalse();
+        commit(new TopicConfigured(TOPIC, Map.of(UncleanLeaderElection.ENABLE, "true")));
+        assertThat(UncleanLeaderElection.isEnabled(topic(), false)).isTrue();
     }
 }

@@ -2,7 +2,7 @@ package io.millrace.broker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.control.ReplicaLogInfo.Epoch;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
@@ -55,7 +55,7 @@ class UncleanRecoveryTest {
 
     private void commit(List<MetadataRecord> records) {
         image = image.with(PartitionInvariants.enforce(image, records));
-        controller.follow(image, ++index);
+        controller.onCommit(image, ++index);
     }
 
     private TopicImage topic() {
@@ -66,15 +66,15 @@ class UncleanRecoveryTest {
         return image.partition(topic(), 0);
     }
 
-    private Registration registration(int node, int disk, Kept kept, Uuid previous, Set<TopicPartition> lost) {
+    private Registration registration(int node, int disk, LogCondition logCondition, Uuid previous, Set<TopicPartition> lost) {
         Uuid process = new Uuid(2, ++processes);
         return new Registration(node, process, List.of(), null, List.of(disk(disk)), FEATURES,
-                image.nodes().node(node).orElseThrow().epoch(), kept,
+                image.nodes().node(node).orElseThrow().epoch(), logCondition,
                 new StorageReport(Set.of(previous, process), Set.of(PARTITION), lost));
     }
 
-    private Registration registration(int node, Kept kept) {
-        return registration(node, node, kept, image.nodes().node(node).orElseThrow().incarnation(), Set.of());
+    private Registration registration(int node, LogCondition logCondition) {
+        return registration(node, node, logCondition, image.nodes().node(node).orElseThrow().incarnation(), Set.of());
     }
 
     private void start(Registration registration) {
@@ -84,7 +84,7 @@ class UncleanRecoveryTest {
     }
 
     private void outage() {
-        commit(controller.onTime(100));
+        commit(controller.fenceExpired(100));
     }
 
     private ReplicaLogInfo log(long end, Epoch... epochs) {
@@ -97,9 +97,9 @@ class UncleanRecoveryTest {
 
     @Test
     void nodesThatRestartTogetherAllStayEligible() {
-        assertThat(commit(controller.register(registration(1, Kept.DURABLE), 10))).isEqualTo(Errors.NOT_CONTROLLER);
-        assertThat(commit(controller.register(registration(2, Kept.DURABLE), 10))).isEqualTo(Errors.NOT_CONTROLLER);
-        assertThat(commit(controller.register(registration(3, Kept.DURABLE), 10))).isEqualTo(Errors.NONE);
+        assertThat(commit(controller.register(registration(1, LogCondition.UNCLEAN), 10))).isEqualTo(Errors.NOT_CONTROLLER);
+        assertThat(commit(controller.register(registration(2, LogCondition.UNCLEAN), 10))).isEqualTo(Errors.NOT_CONTROLLER);
+        assertThat(commit(controller.register(registration(3, LogCondition.UNCLEAN), 10))).isEqualTo(Errors.NONE);
 
         assertThat(state().elr()).containsExactly(1, 2);
         assertThat(state().lastKnownElr()).containsExactly(3);
@@ -108,17 +108,17 @@ class UncleanRecoveryTest {
     @Test
     void aCleanlyStoppedReplicaLeadsAlone() {
         outage();
-        start(registration(2, Kept.ALL));
+        start(registration(2, LogCondition.CLEAN));
         assertThat(state().leader()).isEqualTo(2);
     }
 
     @Test
     void aCrashedReplicaLeadsOnlyAfterASecondLogWasCompared() {
         outage();
-        start(registration(1, Kept.DURABLE));
+        start(registration(1, LogCondition.UNCLEAN));
         assertThat(recovered(Map.of(1, log(50)))).isEqualTo(NO_LEADER);
 
-        start(registration(3, Kept.DURABLE));
+        start(registration(3, LogCondition.UNCLEAN));
         assertThat(state().hasLeader()).isFalse();
         assertThat(recovered(Map.of(1, log(50), 3, log(100)))).isEqualTo(3);
         assertThat(recovered(Map.of(1, log(100), 3, log(100)))).as("the preferred replica wins a tie").isEqualTo(1);
@@ -127,29 +127,29 @@ class UncleanRecoveryTest {
     @Test
     void aCleanShutdownAfterACrashProvesNothing() {
         outage();
-        start(registration(1, Kept.DURABLE));
-        commit(controller.gone(1, image.nodes().node(1).orElseThrow().epoch()));
-        start(registration(1, Kept.ALL));
+        start(registration(1, LogCondition.UNCLEAN));
+        commit(controller.fenceBroker(1, image.nodes().node(1).orElseThrow().epoch()));
+        start(registration(1, LogCondition.CLEAN));
         assertThat(state().hasLeader()).isFalse();
     }
 
     @Test
     void withWriteCachingAllEligibleLogsAreCompared() {
         outage();
-        start(registration(1, Kept.DURABLE));
-        start(registration(2, Kept.DURABLE));
+        start(registration(1, LogCondition.UNCLEAN));
+        start(registration(2, LogCondition.UNCLEAN));
         ReplicaLogInfo cached = new ReplicaLogInfo(state().leaderEpoch(), 5, 0, List.of(new Epoch(0, 0)), false, true);
         assertThat(recovered(Map.of(1, cached, 2, cached))).isEqualTo(NO_LEADER);
 
-        start(registration(3, Kept.DURABLE));
+        start(registration(3, LogCondition.UNCLEAN));
         assertThat(recovered(Map.of(1, cached, 2, cached, 3, log(6)))).isEqualTo(3);
     }
 
     @Test
     void aLaterEpochLosesAgainstCommittedRecordsThatItLacks() {
         outage();
-        start(registration(1, Kept.DURABLE));
-        start(registration(2, Kept.DURABLE));
+        start(registration(1, LogCondition.UNCLEAN));
+        start(registration(2, LogCondition.UNCLEAN));
         ReplicaLogInfo later = log(6, new Epoch(1, 5), new Epoch(0, 0));
         assertThat(recovered(Map.of(1, log(9), 2, later))).isEqualTo(2);
 
@@ -158,24 +158,24 @@ class UncleanRecoveryTest {
     }
 
     @Test
-    void anAnswerFromAnEarlierLeaderEpochDoesNotCount() {
+    void logInfoFromAnEarlierLeaderEpochIsIgnored() {
         ReplicaLogInfo early = log(50);
         outage();
-        start(registration(1, Kept.DURABLE));
-        start(registration(2, Kept.DURABLE));
+        start(registration(1, LogCondition.UNCLEAN));
+        start(registration(2, LogCondition.UNCLEAN));
         assertThat(recovered(Map.of(1, early, 2, log(40)))).isEqualTo(NO_LEADER);
     }
 
     @Test
     void aRestoredOrTruncatedReplicaLeadsOnlyByAnUncleanElectionOfTheLongestLog() {
         outage();
-        start(registration(1, 1, Kept.ALL, new Uuid(9, 9), Set.of()));
-        start(registration(2, 2, Kept.ALL, new Uuid(2, 2), Set.of(PARTITION)));
+        start(registration(1, 1, LogCondition.CLEAN, new Uuid(9, 9), Set.of()));
+        start(registration(2, 2, LogCondition.CLEAN, new Uuid(2, 2), Set.of(PARTITION)));
         assertThat(state().presumedComplete()).containsExactly(3);
         Map<Integer, ReplicaLogInfo> logs = Map.of(1, log(10), 2, log(50));
         assertThat(recovered(logs)).isEqualTo(NO_LEADER);
 
-        commit(UncleanElection.of(image, topic(), 0, logs));
+        commit(UncleanLeaderElection.of(image, topic(), 0, logs));
         assertThat(state().leader()).isEqualTo(2);
         assertThat(state().presumedComplete()).containsExactly(2);
     }
@@ -184,7 +184,7 @@ class UncleanRecoveryTest {
     void theOnlyReplicaDoesNotLeadFromAnotherDisk() {
         commit(List.of(new MetadataRecord.PartitionSet(TOPIC, 0, PartitionState.created(List.of(3)))));
         outage();
-        start(registration(3, 13, Kept.ALL, new Uuid(9, 9), Set.of()));
+        start(registration(3, 13, LogCondition.CLEAN, new Uuid(9, 9), Set.of()));
         assertThat(state().hasLeader()).isFalse();
     }
 
@@ -196,7 +196,7 @@ class UncleanRecoveryTest {
         assertThat(MetadataVersion.upgrade(mixed.with(records().get(3))))
                 .containsExactly(new MetadataRecord.MetadataVersionSet(MetadataVersion.LATEST));
 
-        Registration downgraded = new Registration(2, new Uuid(2, 9), List.of(), null, List.of(disk(2)), Map.of(), 2, Kept.ALL);
+        Registration downgraded = new Registration(2, new Uuid(2, 9), List.of(), null, List.of(disk(2)), Map.of(), 2, LogCondition.CLEAN);
         assertThat(commit(controller.register(downgraded, 200))).isEqualTo(Errors.UNSUPPORTED_VERSION);
     }
 }

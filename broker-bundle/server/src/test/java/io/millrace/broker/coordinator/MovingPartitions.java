@@ -44,14 +44,14 @@ public final class MovingPartitions implements Partitions {
         LedPartition led = leader(log.topicPartition()).orElseThrow();
         moved.put(log.topicPartition(), Optional.empty());
         log.follow(log.highWatermark());
-        listeners.forEach(listener -> listener.ended(led));
+        listeners.forEach(listener -> listener.onResigned(led));
     }
 
     public void lead(PartitionLog log, int epoch) {
         LedPartition led = new LedPartition(log, epoch);
         log.lead(epoch, null, Long.MAX_VALUE);
         moved.put(log.topicPartition(), Optional.of(led));
-        listeners.forEach(listener -> listener.began(led));
+        listeners.forEach(listener -> listener.onElected(led));
     }
 
     @Override

@@ -46,7 +46,7 @@ public record OwnPartitions(LogStore store, boolean hasSuccessors) implements Pa
 
     @Override
     public void tell(LeadershipListener listener) {
-        store.logs().stream().sorted(Comparator.comparing(log -> log.topicPartition().partition())).forEach(log -> listener.began(new LedPartition(log, 0)));
+        store.logs().stream().sorted(Comparator.comparing(log -> log.topicPartition().partition())).forEach(log -> listener.onElected(new LedPartition(log, 0)));
     }
 
     @Override

@@ -39,7 +39,7 @@ class ClusterImageTest {
     }
 
     @Test
-    void aNodeThatIsAloneLeadsEverythingInAnEpochForEachOfItsStarts() {
+    void aStandaloneNodeLeadsAllPartitionsWithANewLeaderEpochPerStart() {
         ClusterImage image = image(List.of(new MetadataRecord.LeaderStarted(5), TOPIC, new MetadataRecord.LeaderStarted(5), new MetadataRecord.LeaderStarted(5)));
         PartitionState state = image.partition(image.topic("orders").orElseThrow(), 1);
         assertThat(state.replicas()).containsExactly(5);
@@ -51,7 +51,7 @@ class ClusterImageTest {
 
     /** This allows a rollback to the previous release. */
     @Test
-    void aNodeThatIsAloneWritesNothingThatTheFirstReleaseDidNotKnow() throws IOException {
+    void aStandaloneNodeWritesOnlyRecordsThatTheFirstReleaseKnows() throws IOException {
         Set<Integer> known = Set.of(1, 2, 3, 4, 5, 6, 20, 30);
         ClusterImage image = image(List.of(new MetadataRecord.LeaderStarted(1), TOPIC, new MetadataRecord.PartitionsAdded(ORDERS, 4), new MetadataRecord.LeaderStarted(1),
                 new MetadataRecord.QuotasSet(Map.of("user", "ann"), Map.of("producer_byte_rate", 1e6)),
@@ -62,7 +62,7 @@ class ClusterImageTest {
     }
 
     @Test
-    void whatTheControllerSetIsInForce() {
+    void theImageReflectsTheControllersRecords() {
         ClusterImage image = image(CLUSTER);
         TopicImage orders = image.topic("orders").orElseThrow();
         assertThat(image.partition(orders, 1)).isEqualTo(MOVING);
@@ -74,12 +74,12 @@ class ClusterImageTest {
     }
 
     @Test
-    void anEpochIsNeverGivenTwiceThoughItsNodeIsGone() {
+    void aBrokerEpochIsNotReusedAfterItsNodeIsUnregistered() {
         assertThat(image(image(CLUSTER).toRecords()).nodes().lastEpoch()).isEqualTo(12);
     }
 
     @Test
-    void aClusterComesBackFromItsRecords() {
+    void anImageIsRestoredFromItsRecords() {
         ClusterImage image = image(CLUSTER);
         ClusterImage again = image(image.toRecords());
         assertThat(again.toRecords()).isEqualTo(image.toRecords());
@@ -88,7 +88,7 @@ class ClusterImageTest {
     }
 
     @Test
-    void manyRecordsAtOnceMakeTheSameAsOneAfterTheOther() {
+    void applyingABatchEqualsApplyingItsRecordsOneByOne() {
         ClusterImage image = ClusterImage.EMPTY;
         for (MetadataRecord record : CLUSTER) {
             image = image.with(record);
@@ -97,13 +97,13 @@ class ClusterImageTest {
     }
 
     @Test
-    void aPartitionThatTheTopicDoesNotHaveIsRefused() {
+    void aPartitionThatTheTopicDoesNotHaveIsRejected() {
         assertThatThrownBy(() -> image(List.of(TOPIC, new MetadataRecord.PartitionSet(ORDERS, 2, MOVING)))).isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("2 partitions");
     }
 
     @Test
-    void everyRecordIsReadAsItWasWrittenAndNotByHalf() throws IOException {
+    void everyRecordSurvivesARoundTripAndTruncatedOnesAreRejected() throws IOException {
         for (MetadataRecord record : CLUSTER) {
             byte[] bytes = RecordCodec.encode(record);
             assertThat(decoded(bytes)).isEqualTo(record);

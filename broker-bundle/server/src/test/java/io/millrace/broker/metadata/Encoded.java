@@ -14,8 +14,8 @@ public final class Encoded {
     public static MetadataRecord copy(MetadataRecord record) {
         try {
             return RecordCodec.decode(new DataInputStream(new ByteArrayInputStream(RecordCodec.encode(record))));
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -35,14 +35,14 @@ class LedPartitionTest {
     private static final SimpleRecord RECORD = new SimpleRecord(1, new byte[1]);
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private LogStore store;
     private PartitionLog log;
     private LedPartition former;
 
     @BeforeEach
     void writeAndFollow() {
-        store = LogStore.open(folder, LogStoreConfig.standard(), Clock.systemUTC());
+        store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC());
         store.create(List.of(ORDERS), Uuid.randomUuid(), LogConfig.defaults());
         log = store.log(ORDERS).orElseThrow();
         former = new LedPartition(log, 1);
@@ -57,7 +57,7 @@ class LedPartitionTest {
     }
 
     @Test
-    void itIsDurableIfTheLeaderInBetweenKeptIt() {
+    void theRecordIsDurableIfTheIntermediateLeaderKeptIt() {
         log.lead(3, null, Long.MAX_VALUE);
 
         assertThatCode(() -> former.awaitDurable(1)).doesNotThrowAnyException();
@@ -65,7 +65,7 @@ class LedPartitionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
-    void itIsNotIfARecordOfAnEarlierOrALaterEpochHasItsOffset(int epoch) {
+    void theRecordIsNotDurableIfARecordOfAnotherEpochHasItsOffset(int epoch) {
         log.truncateTo(0);
         log.appendAsReplica(MemoryRecords.withRecords(0, Compression.NONE, epoch, RECORD), true);
         log.lead(3, null, Long.MAX_VALUE);

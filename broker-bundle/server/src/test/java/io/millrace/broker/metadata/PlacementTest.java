@@ -72,16 +72,16 @@ class PlacementTest {
     }
 
     @Test
-    void asManyReplicasAsNodesIsTheMost() {
+    void theReplicationFactorCannotExceedTheNumberOfNodes() {
         assertThat(Placement.place(nodes(2), 1, 2)).hasSize(1);
         assertThatThrownBy(() -> Placement.place(nodes(2), 1, 3)).isInstanceOf(InvalidReplicationFactorException.class).hasMessageContaining("3").hasMessageContaining("2");
         assertThatThrownBy(() -> Placement.place(nodes(2), 1, 0)).isInstanceOf(InvalidReplicationFactorException.class);
     }
 
     @Test
-    void aNodeThatIsAwayGetsReplicasOnlyWhereTheOthersAreTooFew() {
+    void aFencedNodeGetsReplicasOnlyIfThereAreTooFewLiveNodes() {
         ClusterImage image = nodes(3).with(new MetadataRecord.NodeFenced(1, true));
-        for (int factor : List.of(3, Replication.BY_NODES)) {
+        for (int factor : List.of(3, Replication.BY_CLUSTER_SIZE)) {
             assertThat(Placement.place(image, 4, factor)).allSatisfy(state -> {
                 assertThat(state.replicas()).containsExactlyInAnyOrder(1, 2, 3).startsWith(state.leader());
                 assertThat(state.isr()).containsExactlyInAnyOrder(2, 3).contains(state.leader());
@@ -92,8 +92,8 @@ class PlacementTest {
 
     @Test
     void topicsWithoutAFactorFollowTheNumberOfNodes() {
-        assertThat(Placement.place(nodes(2), 1, Replication.BY_NODES).getFirst().replicas()).hasSize(1);
-        assertThat(Placement.place(nodes(3), 1, Replication.BY_NODES).getFirst().replicas()).hasSize(3);
-        assertThat(Placement.place(nodes(5), 1, Replication.BY_NODES).getFirst().replicas()).hasSize(3);
+        assertThat(Placement.place(nodes(2), 1, Replication.BY_CLUSTER_SIZE).getFirst().replicas()).hasSize(1);
+        assertThat(Placement.place(nodes(3), 1, Replication.BY_CLUSTER_SIZE).getFirst().replicas()).hasSize(3);
+        assertThat(Placement.place(nodes(5), 1, Replication.BY_CLUSTER_SIZE).getFirst().replicas()).hasSize(3);
     }
 }

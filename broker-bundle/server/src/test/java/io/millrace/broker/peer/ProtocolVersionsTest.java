@@ -23,7 +23,7 @@ class ProtocolVersionsTest {
     /** The same hello as sent by releases without negotiation. */
     private static final String FIRST_HELLO = "4d52504e" + "0001" + "00" + "000163" + "00000002" + "0000000000000007";
 
-    private static final class TellsVersion implements PeerServer.Host {
+    private static final class VersionEchoHost implements PeerServer.Host {
 
         @Override
         public void check(Hello hello) {
@@ -44,8 +44,8 @@ class ProtocolVersionsTest {
     @CsvSource({"'', 1", "00010001, 1", "00010002, 2", "00020002ffff, 2"})
     void aServerSpeaksTheHighestCommonVersion(String range, short expected) throws IOException {
         try (PeerServer server = PeerServer.bind(ANY_PORT);
-                PeerStream stream = PeerStream.connect(server.address(), Recognition.NONE)) {
-            server.accept(new TellsVersion(), Recognition.NONE);
+                PeerStream stream = PeerStream.connect(server.address(), PeerAuthenticator.NONE)) {
+            server.accept(new VersionEchoHost(), PeerAuthenticator.NONE);
             stream.write(bytes(FIRST_HELLO + range));
             assertThat(stream.read().getShort()).as("length of the rejection reason").isZero();
             assertThat(stream.read().getShort()).isEqualTo(expected);
@@ -53,10 +53,10 @@ class ProtocolVersionsTest {
     }
 
     @Test
-    void aCallerWithoutACommonVersionIsToldBothRanges() throws IOException {
+    void aCallerWithoutACommonVersionIsRejectedWithBothRanges() throws IOException {
         try (PeerServer server = PeerServer.bind(ANY_PORT);
-                PeerStream stream = PeerStream.connect(server.address(), Recognition.NONE)) {
-            server.accept(new TellsVersion(), Recognition.NONE);
+                PeerStream stream = PeerStream.connect(server.address(), PeerAuthenticator.NONE)) {
+            server.accept(new VersionEchoHost(), PeerAuthenticator.NONE);
             stream.write(bytes(FIRST_HELLO + "00630064"));
             assertThat(StandardCharsets.ISO_8859_1.decode(stream.read()).toString())
                     .contains("99 to 100", ProtocolVersions.SUPPORTED.toString(), "upgrade the older node");
@@ -64,12 +64,12 @@ class ProtocolVersionsTest {
     }
 
     @Test
-    void aCallerThatNeedsVersionTwoHangsUpOnAnEarlierRelease() throws Exception {
+    void aCallerThatNeedsVersionTwoRejectsAnEarlierRelease() throws Exception {
         try (ServerSocketChannel server = ServerSocketChannel.open().bind(ANY_PORT)) {
             InetSocketAddress address = (InetSocketAddress) server.getLocalAddress();
-            FutureTask<PeerStream> call = new FutureTask<>(() -> PeerServer.call(address, HELLO, Recognition.NONE, 2));
+            FutureTask<PeerStream> call = new FutureTask<>(() -> PeerServer.connect(address, HELLO, PeerAuthenticator.NONE, 2));
             Thread.startVirtualThread(call);
-            try (PeerStream called = PeerStream.accepted(server.accept(), Recognition.NONE)) {
+            try (PeerStream called = PeerStream.accepted(server.accept(), PeerAuthenticator.NONE)) {
                 called.read();
                 called.write(bytes("0000"));
                 assertThatThrownBy(call::get).hasMessageContaining("1 to 1 and 2 to 2");
@@ -79,12 +79,12 @@ class ProtocolVersionsTest {
 
     @ParameterizedTest
     @CsvSource({"'', 1", "00010002, 2"})
-    void aCallerBeginsAsVersionOneDoesAndTakesTheServersRange(String range, short expected) throws Exception {
+    void aCallerSendsAVersionOneHelloAndNegotiatesWithTheServersRange(String range, short expected) throws Exception {
         try (ServerSocketChannel server = ServerSocketChannel.open().bind(ANY_PORT)) {
             InetSocketAddress address = (InetSocketAddress) server.getLocalAddress();
-            FutureTask<PeerStream> call = new FutureTask<>(() -> PeerServer.call(address, HELLO, Recognition.NONE));
+            FutureTask<PeerStream> call = new FutureTask<>(() -> PeerServer.connect(address, HELLO, PeerAuthenticator.NONE));
             Thread.startVirtualThread(call);
-            try (PeerStream called = PeerStream.accepted(server.accept(), Recognition.NONE)) {
+            try (PeerStream called = PeerStream.accepted(server.accept(), PeerAuthenticator.NONE)) {
                 assertThat(HexFormat.of().formatHex(called.read().array())).startsWith(FIRST_HELLO);
                 called.write(bytes("0000" + range));
                 try (PeerStream caller = call.get()) {

@@ -2,7 +2,7 @@ package io.millrace.broker.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterNodes;
 import io.millrace.broker.metadata.MetadataRecord;
@@ -143,8 +143,8 @@ class LeaderStateTest {
         fetched(leader, 2, 20, 10, 500);
         assertThat(leader.wish(LAG_LIMIT)).isEmpty();
         fetched(leader, 2, 20, 10, LAG_LIMIT + 1);
-        IsrWish wish = leader.wish(LAG_LIMIT + 1).orElseThrow();
-        assertThat(wish).isEqualTo(new IsrWish(TOPIC, 0, 1, 11, 4, 7, Map.of(1, 11L, 2, 12L)));
+        IsrChangeRequest wish = leader.wish(LAG_LIMIT + 1).orElseThrow();
+        assertThat(wish).isEqualTo(new IsrChangeRequest(TOPIC, 0, 1, 11, 4, 7, Map.of(1, 11L, 2, 12L)));
         assertThat(leader.wish(LAG_LIMIT + 2)).as("one at a time").isEmpty();
         assertThat(leader.highWatermark()).as("until the ISR shrink is committed").isZero();
         leader.answered(wish, Errors.NONE);
@@ -158,7 +158,7 @@ class LeaderStateTest {
         LeaderState leader = leader(inSync(0, 1, 2));
         fetched(leader, 2, 10, 10, 1);
         fetched(leader, 3, 10, 10, 1);
-        IsrWish wish = leader.wish(2).orElseThrow();
+        IsrChangeRequest wish = leader.wish(2).orElseThrow();
         assertThat(wish.isr()).containsOnlyKeys(1, 2, 3);
         leader.answered(wish, Errors.REQUEST_TIMED_OUT);
         long late = 10 * LAG_LIMIT;

@@ -1,6 +1,6 @@
 package io.millrace.broker.replica.simulation;
 
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.control.StorageReport;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -15,7 +15,7 @@ final class DataDirectory {
     private final Set<TopicPartition> unreportedLoss = new HashSet<>();
     private final long[] recoveryPoints;
     private boolean closedCleanly = true;
-    private Kept unreported = Kept.ALL;
+    private LogCondition unreported = LogCondition.CLEAN;
 
     DataDirectory(int partitions) {
         this.recoveryPoints = new long[partitions];
@@ -49,12 +49,12 @@ final class DataDirectory {
             checkpoint(partition, logs[partition]);
         }
         if (!closedCleanly) {
-            unreported = Kept.DURABLE;
+            unreported = LogCondition.UNCLEAN;
         }
         closedCleanly = false;
     }
 
-    Kept kept() {
+    LogCondition kept() {
         return unreported;
     }
 
@@ -70,6 +70,6 @@ final class DataDirectory {
     void registered(Uuid incarnation) {
         incarnations.retainAll(Set.of(incarnation));
         unreportedLoss.clear();
-        unreported = Kept.ALL;
+        unreported = LogCondition.CLEAN;
     }
 }

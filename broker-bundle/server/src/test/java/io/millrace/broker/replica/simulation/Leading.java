@@ -1,6 +1,6 @@
 package io.millrace.broker.replica.simulation;
 
-import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.replica.Assigned;
 import io.millrace.broker.replica.EpochEnd;
 import io.millrace.broker.replica.FetchAnswer;
@@ -155,7 +155,7 @@ final class Leading {
         moved();
     }
 
-    void answered(IsrWish wish, Errors error) {
+    void answered(IsrChangeRequest wish, Errors error) {
         state.answered(wish, error);
     }
 

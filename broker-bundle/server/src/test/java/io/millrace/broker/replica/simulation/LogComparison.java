@@ -47,6 +47,6 @@ final class LogComparison {
         }
         PartitionState state = image.partition(topic, partition);
         int first = state.lastKnownElr().stream().filter(image.nodes()::isLive).findFirst().orElseThrow();
-        return List.of(new MetadataRecord.PartitionSet(topic.id(), partition, state.ledBy(first, List.of(first), state.elr())));
+        return List.of(new MetadataRecord.PartitionSet(topic.id(), partition, state.withLeader(first, List.of(first), state.elr())));
     }
 }

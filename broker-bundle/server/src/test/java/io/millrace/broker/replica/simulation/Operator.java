@@ -90,7 +90,7 @@ final class Operator {
     }
 
     private List<MetadataRecord> cancel(ClusterImage image, TopicImage topic, int index) {
-        boolean underWay = Reassignment.isUnderWay(image.partition(topic, index));
+        boolean underWay = Reassignment.isInProgress(image.partition(topic, index));
         return underWay ? set(topic, index, cancelled(image, topic, index)) : List.of();
     }
 

@@ -2,9 +2,9 @@ package io.millrace.broker.replica.simulation;
 
 import io.millrace.broker.control.Heartbeat;
 import io.millrace.broker.control.LeaseTimes;
-import io.millrace.broker.control.OwnLease;
+import io.millrace.broker.control.LocalLease;
 import io.millrace.broker.control.Registration;
-import io.millrace.broker.control.Registration.Kept;
+import io.millrace.broker.control.Registration.LogCondition;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataVersion;
 import io.millrace.broker.metadata.NodeImage;
@@ -24,7 +24,7 @@ final class Process {
     final Replica[] replicas;
     private final Uuid incarnation;
     private SimulatedController controller;
-    private OwnLease lease = OwnLease.NONE;
+    private LocalLease lease = LocalLease.NONE;
     private long epoch = NOT_REGISTERED;
     private int applied;
 
@@ -120,12 +120,12 @@ final class Process {
                 reply(there.process, () -> answered(beat, sent, decision.error(), live));
             }));
         }
-        in(hasLease() ? LeaseTimes.STANDARD.heartbeat() : 100, this::beat);
+        in(hasLease() ? LeaseTimes.DEFAULT.heartbeatInterval() : 100, this::beat);
     }
 
     private Registration registration() {
         List<NodeImage.Address> addresses = List.of(new NodeImage.Address("cluster", "node-" + machine.id, 9094));
-        Kept kept = machine.directory.kept();
+        LogCondition kept = machine.directory.kept();
         if (machine.hasOldRelease) {
             return new Registration(machine.id, incarnation, addresses, null, List.of(machine.logDir), Map.of(), machine.epoch, kept);
         }
@@ -151,7 +151,7 @@ final class Process {
 
     private void answered(Heartbeat beat, long sent, Errors error, boolean live) {
         if (beat.epoch() == epoch && live) {
-            lease = lease.answered(sent, LeaseTimes.STANDARD);
+            lease = lease.renewed(sent, LeaseTimes.DEFAULT);
         } else if (beat.epoch() == epoch && error != Errors.NONE) {
             cluster.trace(machine.id, "is no longer registered: %s", error);
             epoch = NOT_REGISTERED;

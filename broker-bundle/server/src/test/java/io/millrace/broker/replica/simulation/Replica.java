@@ -1,8 +1,8 @@
 package io.millrace.broker.replica.simulation;
 
 import io.millrace.broker.control.Decision;
-import io.millrace.broker.control.DiskTrouble;
-import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.DiskFailure;
+import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.PartitionState;
@@ -141,7 +141,7 @@ final class Replica {
         }
         withdrawAt = cluster.agenda.now() + 500;
         process.ask(there -> there.ask(controller -> new Decision(Errors.NONE, process != process.machine.process || !isDamaged ? List.of()
-                : DiskTrouble.damaged(controller.image(), controller.image().topic(SimulatedCluster.TOPIC).orElseThrow(), partition, self)), _ -> { }));
+                : DiskFailure.onLogDamage(controller.image(), controller.image().topic(SimulatedCluster.TOPIC).orElseThrow(), partition, self)), _ -> { }));
     }
 
     private long highWatermark() {
@@ -200,16 +200,16 @@ final class Replica {
     }
 
     /** Sends an ISR change to the controller and handles the response. */
-    void ask(IsrWish wish) {
+    void ask(IsrChangeRequest wish) {
         process.in(500, () -> answered(wish, Errors.REQUEST_TIMED_OUT));
-        IsrWish asked = cluster.defect == Defect.ANY_NODE_EPOCH ? null : wish;
+        IsrChangeRequest asked = cluster.defect == Defect.ANY_NODE_EPOCH ? null : wish;
         process.ask(there -> there.ask(controller -> {
-            IsrWish now = asked != null ? asked : Wrong.withNodeEpochs(wish, controller.image());
-            return controller.alter(cluster.defect == Defect.ANY_PARTITION_EPOCH ? Wrong.withPartitionEpoch(now, controller.image()) : now);
+            IsrChangeRequest now = asked != null ? asked : Wrong.withNodeEpochs(wish, controller.image());
+            return controller.alterIsr(cluster.defect == Defect.ANY_PARTITION_EPOCH ? Wrong.withPartitionEpoch(now, controller.image()) : now);
         }, decision -> process.reply(there.process, () -> answered(wish, decision.error()))));
     }
 
-    private void answered(IsrWish wish, Errors error) {
+    private void answered(IsrChangeRequest wish, Errors error) {
         if (leading != null) {
             leading.answered(wish, error);
         }

@@ -148,7 +148,7 @@ final class SimulatedCluster {
     private boolean isConverged() {
         for (int partition = 0; partition < partitions(); partition++) {
             PartitionState state = state(partition);
-            if (!state.hasLeader() || state.isr().size() < state.replicas().size() || Reassignment.isUnderWay(state)) {
+            if (!state.hasLeader() || state.isr().size() < state.replicas().size() || Reassignment.isInProgress(state)) {
                 return false;
             }
             if (state.replicas().size() < REPLICAS && (operator == null || hasDiskFaults())) {
@@ -237,7 +237,7 @@ final class SimulatedCluster {
         if (random.nextBoolean() && quorum.leader() >= 0 && quorum.leader() != dead.id) {
             agenda.in(2, () -> {
                 if (dead.process == null && quorum.leader() >= 0) {
-                    machines.get(quorum.leader()).run(process -> process.ask(controller -> controller.ask(decides -> decides.gone(dead.id, epoch), _ -> { })));
+                    machines.get(quorum.leader()).run(process -> process.ask(controller -> controller.ask(decides -> decides.fenceBroker(dead.id, epoch), _ -> { })));
                 }
             });
         }

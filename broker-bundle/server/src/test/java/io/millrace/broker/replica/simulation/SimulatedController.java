@@ -5,7 +5,7 @@ import io.millrace.broker.control.Decision;
 import io.millrace.broker.control.LeaseTimes;
 import io.millrace.broker.control.Reassignment;
 import io.millrace.broker.control.ReplicaReplacement;
-import io.millrace.broker.control.UncleanElection;
+import io.millrace.broker.control.UncleanLeaderElection;
 import io.millrace.broker.control.UncleanRecovery;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.MetadataRecord;
@@ -38,14 +38,14 @@ final class SimulatedController {
         this.term = term;
         this.cluster = process.machine.cluster;
         SimulatedQuorum quorum = cluster.quorum;
-        this.controller = new Controller(quorum.newest(), quorum.index(), LeaseTimes.STANDARD, cluster.agenda.now());
+        this.controller = new Controller(quorum.newest(), quorum.index(), LeaseTimes.DEFAULT, cluster.agenda.now());
         process.in(50, this::tick);
     }
 
     private void tick() {
         if (cluster.quorum.isLedBy(this)) {
             if (!busy && controller.nextDeadline() <= cluster.agenda.now()) {
-                ask(now -> now.onTime(cluster.agenda.now()), _ -> { });
+                ask(now -> now.fenceExpired(cluster.agenda.now()), _ -> { });
             }
             if (!busy && cluster.isFormed()) {
                 maintain(controller.image());
@@ -124,7 +124,7 @@ final class SimulatedController {
                 return;
             }
             done[0] = true;
-            controller.follow(cluster.quorum.image(index), index);
+            controller.onCommit(cluster.quorum.image(index), index);
             busy = false;
             answer(request, decision);
             next();
@@ -148,7 +148,7 @@ final class SimulatedController {
         for (TopicImage topic : controller.image().topics()) {
             for (int partition = 0; partition < topic.partitions(); partition++) {
                 if (records.isEmpty()) {
-                    records.addAll(UncleanElection.of(controller.image(), topic, partition, Map.of()));
+                    records.addAll(UncleanLeaderElection.of(controller.image(), topic, partition, Map.of()));
                 }
             }
         }

@@ -1,6 +1,6 @@
 package io.millrace.broker.replica.simulation;
 
-import io.millrace.broker.control.IsrWish;
+import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.control.Registration;
 import io.millrace.broker.control.StorageReport;
 import io.millrace.broker.metadata.ClusterImage;
@@ -23,15 +23,15 @@ final class Wrong {
     private Wrong() {
     }
 
-    static IsrWish withPartitionEpoch(IsrWish wish, ClusterImage image) {
+    static IsrChangeRequest withPartitionEpoch(IsrChangeRequest wish, ClusterImage image) {
         PartitionState state = image.partition(image.topic(wish.topic()).orElseThrow(), wish.index());
-        return new IsrWish(wish.topic(), wish.index(), wish.leader(), wish.leaderNodeEpoch(), wish.leaderEpoch(), state.partitionEpoch(), wish.isr());
+        return new IsrChangeRequest(wish.topic(), wish.index(), wish.leader(), wish.leaderBrokerEpoch(), wish.leaderEpoch(), state.partitionEpoch(), wish.isr());
     }
 
-    static IsrWish withNodeEpochs(IsrWish wish, ClusterImage image) {
+    static IsrChangeRequest withNodeEpochs(IsrChangeRequest wish, ClusterImage image) {
         Map<Integer, Long> now = new HashMap<>();
         wish.isr().forEach((node, epoch) -> now.put(node, image.nodes().node(node).map(NodeImage::epoch).orElse(epoch)));
-        return new IsrWish(wish.topic(), wish.index(), wish.leader(), now.get(wish.leader()), wish.leaderEpoch(), wish.partitionEpoch(), now);
+        return new IsrChangeRequest(wish.topic(), wish.index(), wish.leader(), now.get(wish.leader()), wish.leaderEpoch(), wish.partitionEpoch(), now);
     }
 
     /** Returns the nodes as if a node kept its epoch across registrations. */
@@ -54,7 +54,7 @@ final class Wrong {
             image.nodes().node(asked.node()).ifPresent(before -> incarnations.add(before.incarnation()));
         }
         return new Registration(asked.node(), asked.incarnation(), asked.addresses(), asked.rack(), asked.logDirs(), asked.features(), asked.previousEpoch(),
-                defect == Defect.CRASHED_LOG_TRUSTED ? Registration.Kept.ALL : asked.kept(),
+                defect == Defect.CRASHED_LOG_TRUSTED ? Registration.LogCondition.CLEAN : asked.logCondition(),
                 new StorageReport(incarnations, asked.storage().present(), asked.storage().lost()));
     }
 

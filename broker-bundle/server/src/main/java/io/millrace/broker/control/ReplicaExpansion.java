@@ -1,0 +1,49 @@
+package io.millrace.broker.control;
+
+import io.millrace.broker.metadata.ClusterImage;
+import io.millrace.broker.metadata.MetadataRecord;
+import io.millrace.broker.metadata.PartitionState;
+import io.millrace.broker.metadata.Placement;
+import io.millrace.broker.metadata.Replication;
+import io.millrace.broker.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Adds replicas to topics that were created without a replication factor, up to the default for the cluster's size.
+ * Works in batches, internal topics first.
+ */
+public final class ReplicaExpansion {
+
+    private static final int BATCH_SIZE = 200;
+
+    private ReplicaExpansion() {
+    }
+
+    /** Returns the next batch of reassignments. The new replicas join the ISR once they have caught up. */
+    public static List<MetadataRecord> next(ClusterImage image) {
+        int factor = Replication.defaultFactor(image.nodes().live().size());
+        List<MetadataRecord> records = new ArrayList<>();
+        if (factor == 1) {
+            return records;
+        }
+        Placement placement = Placement.of(image);
+        expand(image, placement, factor, true, records);
+        expand(image, placement, factor, false, records);
+        return records;
+    }
+
+    private static void expand(ClusterImage image, Placement placement, int factor, boolean internal, List<MetadataRecord> records) {
+        for (TopicImage topic : image.topics()) {
+            if (topic.isInternal() != internal || !image.followsNodes(topic)) {
+                continue;
+            }
+            for (int index = 0; index < topic.partitions() && records.size() < BATCH_SIZE; index++) {
+                PartitionState state = image.partition(topic, index);
+                if (state.replicas().size() < factor && !Reassignment.isInProgress(state) && state.hasLeader()) {
+                    records.add(new MetadataRecord.PartitionSet(topic.id(), index, Reassignment.begin(state, state.replicas(), placement.expand(state.replicas(), factor))));
+                }
+            }
+        }
+    }
+}
