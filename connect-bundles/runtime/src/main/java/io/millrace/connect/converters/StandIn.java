@@ -2,6 +2,7 @@ package io.millrace.connect.converters;
 
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.utils.AppInfoParser;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.storage.Converter;
@@ -39,7 +40,7 @@ abstract class StandIn implements Converter, HeaderConverter {
     /** Of the Kafka whose converter it stands for. */
     @Override
     public String version() {
-        return "4.3.1";
+        return AppInfoParser.getVersion();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
  * Kafka Connect's REST interface, to the letter, and under {@code /connectors/NAME} also {@code health}, {@code metrics}, {@code errors},
@@ -18,7 +19,7 @@ import java.util.function.Supplier;
  */
 public final class ConnectRest implements HttpResource {
 
-    private static final String VERSION = "4.3.1";
+    private static final String VERSION = AppInfoParser.getVersion();
     private static final Duration HEALTH_LIMIT = Duration.ofSeconds(10);
 
     private final Routes routes = new Routes();
