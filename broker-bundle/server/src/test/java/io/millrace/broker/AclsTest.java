@@ -63,7 +63,7 @@ class AclsTest {
         root.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
     }
 
-    /** Creates ACLs from lines like {@code ALLOW User:ann HOST READ TOPIC orders}. A name like {@code a*} is a prefix. */
+    /** Creates ACLs from lines like {@code ALLOW User:ann HOST READ TOPIC orders}. The name {@code a*} is a prefix. */
     private static void createAcls(String... lines) throws Exception {
         root.createAcls(Stream.of(lines).map(line -> line.split(" ")).map(words -> {
             boolean isPrefix = words[5].length() > 1 && words[5].endsWith("*");

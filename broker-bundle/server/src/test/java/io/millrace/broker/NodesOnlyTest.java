@@ -106,7 +106,7 @@ class NodesOnlyTest {
     }
 
     @ParameterizedTest
-    @MethodSource("everythingThatNodesAskFor")
+    @MethodSource("peerRequests")
     void peerRequestsFromNonMembersAreRejected(Row row) {
         PeerAuthenticator nonMember = NON_MEMBERS.get(row.caller);
         if (row.call == null) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Checks how the OAUTHBEARER settings affect which tokens are accepted. Isolated because of Kafka's system property. */
+/** Checks how OAUTHBEARER settings affect which tokens are accepted. Isolated because of Kafka's system property. */
 @Tag(Suite.COMPAT)
 @Isolated
 @Timeout(60)

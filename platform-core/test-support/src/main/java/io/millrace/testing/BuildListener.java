@@ -12,7 +12,7 @@ import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
  * Reports at the end of a module's tests what Maven's summary leaves out: the reason for each skip, and the command
- * that replays each failure. With {@code -Dmillrace.strict}, a skip that is not in {@link AllowedSkips} fails the build.
+ * that replays each failure. With {@code -Dmillrace.strict}, a skip outside {@link AllowedSkips} fails the build.
  *
  * <p>This is a session listener because JUnit swallows the exceptions of execution listeners.
  */

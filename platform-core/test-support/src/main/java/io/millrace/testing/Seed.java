@@ -12,7 +12,7 @@ public final class Seed {
         return VALUE;
     }
 
-    /** Returns the number of seeds to simulate: {@code -Dseeds=N}, or else {@code inGate} times {@code -Dseeds.factor}. */
+    /** Returns how many seeds to simulate: {@code -Dseeds=N}, or else {@code inGate} times {@code -Dseeds.factor}. */
     public static int count(int inGate) {
         return Integer.getInteger("seeds", inGate * Integer.getInteger("seeds.factor", 1));
     }

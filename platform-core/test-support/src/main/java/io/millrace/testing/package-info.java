@@ -1,2 +1,2 @@
-/** Shared by the tests of all modules, and not shipped: the seed, the suites, and the handling of skips and failures. */
+/** Test support for all modules, not shipped: the seed, the suites, and the handling of skips and failures. */
 package io.millrace.testing;

@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.JoinGroupResponse;
 import org.apache.kafka.common.requests.SyncGroupRequest;
 import org.apache.kafka.common.requests.SyncGroupResponse;
 
-/** A group whose one member has an assignment that is not a consumer's, as with Connect workers and schema registries. */
+/** A group whose only member has a non-consumer assignment, as Connect workers and schema registries do. */
 final class OtherGroup {
 
     /** The last JoinGroup version that admits a member without a second request. */

@@ -151,7 +151,8 @@ class StreamsThroughputIT {
                     .configs(Map.of("retention.ms", "-1"))).toList()).all().get();
         }
         AtomicReference<Exception> failure = new AtomicReference<>();
-        // One request in flight: Kafka accepts a new producer's second batch if the partition was not ready for the first.
+        // One request in flight: Kafka accepts a new producer's second batch even if the first one found the partition
+        // not ready.
         try (KafkaProducer<String, String> producer = new KafkaProducer<>(ClientSettings.of(bootstrap, Map.of("batch.size", "65536", "linger.ms", "5",
                 "max.in.flight.requests.per.connection", "1")), new StringSerializer(), new StringSerializer())) {
             long begin = System.currentTimeMillis() - RECORDS / PER_MILLISECOND;

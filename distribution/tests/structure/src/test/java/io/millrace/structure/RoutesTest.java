@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every REST route has a permission in {@link RouteRights}. A route without one would be restricted to administrators. */
+/** Every REST route has an entry in {@link RoutePermissions}. A route without one is restricted to administrators. */
 class RoutesTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Every setting that docs/configuration.md lists as honoured has a test of its effect, named in setting-effects.txt. */
+/** Every setting that docs/configuration.md lists as honoured has a test of its effect in setting-effects.txt. */
 class SettingEffectsTest {
 
     private static final Path PROJECT = Path.of("../../..").toAbsolutePath().normalize();
