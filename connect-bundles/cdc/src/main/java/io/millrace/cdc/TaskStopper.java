@@ -25,9 +25,7 @@ public final class TaskStopper {
 
     private static void drain(SourceTask debezium) {
         try {
-            // The public poll() would block until stop() returns.
-            Method poll = method(debezium.getClass(), "doPoll");
-            poll.setAccessible(true);
+            Method poll = pollMethod(debezium.getClass());
             while (!Thread.interrupted()) {
                 poll.invoke(debezium);
             }
@@ -36,6 +34,13 @@ public final class TaskStopper {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot drain the task of this Debezium version: " + e, e);
         }
+    }
+
+    /** Returns Debezium's internal poll method. The public one would block until {@code stop()} returns. */
+    public static Method pollMethod(Class<? extends SourceTask> task) throws NoSuchMethodException {
+        Method poll = method(task, "doPoll");
+        poll.setAccessible(true);
+        return poll;
     }
 
     private static Method method(Class<?> type, String name) throws NoSuchMethodException {

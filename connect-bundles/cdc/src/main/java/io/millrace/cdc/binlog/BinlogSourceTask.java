@@ -253,7 +253,7 @@ public final class BinlogSourceTask extends SourceTask {
         }
         String id = UUID.randomUUID().toString();
         try (var _ = PluginScope.of(plugin.loader())) {
-            plugin.loader().loadClass(HookClassLoader.HOOKS + "LogSignals").getMethod("send", SourceTask.class, String.class, String.class, String.class).invoke(null, task, id, type, data);
+            plugin.signalMethod().invoke(null, task, id, type, data);
         } catch (ReflectiveOperationException e) {
             throw new ConnectException("cannot send a signal to the Debezium task of connector " + config.connector() + ": " + e, e);
         }

@@ -55,6 +55,11 @@ record DebeziumPlugin(ServerKind kind, ClassLoader loader) {
         }
     }
 
+    /** Returns {@code LogSignals.send} as it is defined for this plugin. */
+    java.lang.reflect.Method signalMethod() throws ReflectiveOperationException {
+        return loader.loadClass(HookClassLoader.HOOKS + "LogSignals").getMethod("send", org.apache.kafka.connect.source.SourceTask.class, String.class, String.class, String.class);
+    }
+
     Driver driver() {
         String address = "jdbc:" + kind.scheme() + "://host/";
         for (Driver driver : ServiceLoader.load(Driver.class, loader)) {

@@ -21,7 +21,7 @@ final class LockHeartbeat {
     synchronized void track(SourceTask task) {
         try {
             if (coordinatorField == null || !coordinatorField.getDeclaringClass().isInstance(task)) {
-                coordinatorField = Internals.field(task, "coordinator");
+                coordinatorField = Internals.TASK_COORDINATOR.field(task.getClass());
             }
             Object current = coordinatorField.get(task);
             if (current != coordinator) {
@@ -36,8 +36,8 @@ final class LockHeartbeat {
     /** Call after the task has stopped. */
     synchronized void stop() {
         try {
-            Object snapshot = coordinator == null ? null : Internals.get(coordinator, "snapshotSource");
-            if (snapshot != null && Internals.get(snapshot, "lockKeepAliveExecutor") instanceof ExecutorService executor) {
+            Object snapshot = coordinator == null ? null : Internals.SNAPSHOT_SOURCE.get(coordinator);
+            if (snapshot != null && Internals.LOCK_KEEP_ALIVE_EXECUTOR.get(snapshot) instanceof ExecutorService executor) {
                 executor.shutdownNow();
             }
         } catch (ReflectiveOperationException e) {

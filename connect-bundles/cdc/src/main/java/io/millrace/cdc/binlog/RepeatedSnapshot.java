@@ -18,6 +18,8 @@ import org.apache.kafka.connect.source.SourceTaskContext;
  */
 final class RepeatedSnapshot {
 
+    static final String TEMPORARY_HISTORY = "io.debezium.relational.history.MemorySchemaHistory";
+
     private static final Set<String> STREAMING_SETTINGS = Set.of("heartbeat.action.query", "signal.data.collection", "signal.enabled.channels", "notification.enabled.channels");
 
     private final SourceTask snapshot;
@@ -37,7 +39,7 @@ final class RepeatedSnapshot {
         settings.put("heartbeat.interval.ms", "10000");
         // The tables may have been altered since the offset. The connector's own schema history must continue from that
         // offset, so this snapshot uses a temporary one.
-        settings.put("schema.history.internal", "io.debezium.relational.history.MemorySchemaHistory");
+        settings.put("schema.history.internal", TEMPORARY_HISTORY);
         snapshot.initialize(TaskContexts.withoutOffsets(context, settings));
         snapshot.start(settings);
     }

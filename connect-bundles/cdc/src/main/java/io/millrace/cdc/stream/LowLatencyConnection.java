@@ -44,14 +44,18 @@ final class LowLatencyConnection implements ReplicationConnection {
     private StreamSocket socket() throws SQLException {
         BaseConnection driver = ((JdbcConnection) connection).connection().unwrap(BaseConnection.class);
         try {
-            // The driver has no API for its socket.
-            Field stream = QueryExecutorBase.class.getDeclaredField("pgStream");
-            stream.setAccessible(true);
-            return StreamSocket.underlying(((PGStream) stream.get(driver.getQueryExecutor())).getSocket()).orElse(null);
+            return StreamSocket.underlying(((PGStream) streamField().get(driver.getQueryExecutor())).getSocket()).orElse(null);
         } catch (ReflectiveOperationException e) {
             LOG.warn("cannot access the PostgreSQL driver's socket, so changes are polled every few milliseconds: {}", e.toString());
             return null;
         }
+    }
+
+    /** The driver has no API for its socket. */
+    private static Field streamField() throws NoSuchFieldException {
+        Field stream = QueryExecutorBase.class.getDeclaredField("pgStream");
+        stream.setAccessible(true);
+        return stream;
     }
 
     @Override

@@ -51,8 +51,8 @@ public final class ExactSelect implements SnapshotQuery, BeanRegistryAware {
 
     /** Makes incremental snapshots use the same expressions. Naming the columns also includes invisible ones. */
     static void installIn(Object incremental, RelationalDatabaseConnectorConfig config) throws ReflectiveOperationException {
-        Object builder = Internals.get(incremental, "chunkQueryBuilder");
-        Internals.set(incremental, "chunkQueryBuilder", Proxy.newProxyInstance(ExactSelect.class.getClassLoader(), new Class<?>[] {ChunkQueryBuilder.class}, (_, method, arguments) -> {
+        Object builder = Internals.CHUNK_QUERY_BUILDER.get(incremental);
+        Internals.CHUNK_QUERY_BUILDER.set(incremental, Proxy.newProxyInstance(ExactSelect.class.getClassLoader(), new Class<?>[] {ChunkQueryBuilder.class}, (_, method, arguments) -> {
             Object result;
             try {
                 result = method.invoke(builder, arguments);

@@ -30,11 +30,11 @@ public final class SchemaHook implements PostProcessor, BeanRegistryAware {
         RelationalDatabaseSchema schema = beans.lookupByName(StandardBeanNames.DATABASE_SCHEMA, RelationalDatabaseSchema.class);
         CaptureLink link = link(config);
         try {
-            Object builder = Internals.get(schema, "schemaBuilder");
-            Internals.set(builder, "valueConverterProvider", new ExactValues((ValueConverterProvider) Internals.get(builder, "valueConverterProvider"), link));
-            Internals.set(schema, "ddlParser", new TolerantParser((DdlParser) Internals.get(schema, "ddlParser"), config.getTableFilters().dataCollectionFilter()).proxy());
-            Object connection = Internals.get(link.debeziumTask(), "connection");
-            Internals.set(connection, "fieldReader", new ExactReader((BinlogConnectorConfig) config, (BinlogFieldReader) Internals.get(connection, "fieldReader")));
+            Object builder = Internals.SCHEMA_BUILDER.get(schema);
+            Internals.VALUE_CONVERTER_PROVIDER.set(builder, new ExactValues((ValueConverterProvider) Internals.VALUE_CONVERTER_PROVIDER.get(builder), link));
+            Internals.DDL_PARSER.set(schema, new TolerantParser((DdlParser) Internals.DDL_PARSER.get(schema), config.getTableFilters().dataCollectionFilter()).proxy());
+            Object connection = Internals.TASK_CONNECTION.get(link.debeziumTask());
+            Internals.FIELD_READER.set(connection, new ExactReader((BinlogConnectorConfig) config, (BinlogFieldReader) Internals.FIELD_READER.get(connection)));
         } catch (ReflectiveOperationException | ClassCastException | IllegalArgumentException | LinkageError e) {
             link.warnings().add(Internals.unsupported("UUID, ENUM, YEAR and DATETIME values may be wrong", e));
         }

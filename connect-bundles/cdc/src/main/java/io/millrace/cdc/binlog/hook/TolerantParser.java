@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
 final class TolerantParser implements InvocationHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(TolerantParser.class);
+    private static final String PARSE = "parse";
+    private static final String SET_CURRENT_PREFIX = "setCurrent";
 
     private final DdlParser parser;
     private final Tables.TableFilter captured;
@@ -33,10 +35,10 @@ final class TolerantParser implements InvocationHandler {
 
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-        if (method.getName().startsWith("setCurrent") && arguments[0] instanceof String current) {
+        if (method.getName().startsWith(SET_CURRENT_PREFIX) && arguments[0] instanceof String current) {
             database = current;
         }
-        if (!method.getName().equals("parse")) {
+        if (!method.getName().equals(PARSE)) {
             return call(method, arguments);
         }
         try {
@@ -67,7 +69,7 @@ final class TolerantParser implements InvocationHandler {
         }
         // If one of these is later renamed to a captured table, a missing definition is safer than an outdated one.
         statement.tables().forEach(table -> tables.removeTable(SchemaHook.id(table)));
-        LOG.info("skipped a statement that Debezium cannot parse because it affects only uncaptured tables: {}", statement.tables());
+        LOG.info("skipped a statement that Debezium cannot parse; it affects only uncaptured tables: {}", statement.tables());
         return call(parse, "", tables);
     }
 
