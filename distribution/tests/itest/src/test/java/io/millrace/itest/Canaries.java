@@ -110,16 +110,16 @@ final class Canaries {
 
     /** Validates twice: with secrets only in the connection settings, and with a secret in every setting. */
     private List<String> validateWithSecrets(SecuredNode node, String type) throws Exception {
-        Map<String, String> login = Map.of("connector.class", type, "name", "validated", "topics", "unused", "topic.prefix", "unused", "mode", "bulk",
+        Map<String, String> connectionOnly = Map.of("connector.class", type, "name", "validated", "topics", "unused", "topic.prefix", "unused", "mode", "bulk",
                 "connection.url", "jdbc:postgresql://" + database + "/shop?password=" + IN_FILE,
                 "database.url", "postgresql://shop:" + IN_FILE + "@" + database + "/shop");
-        Map<String, String> all = new HashMap<>(login);
+        Map<String, String> all = new HashMap<>(connectionOnly);
         JSON.readTree(node.succeed("GET", "/connector-plugins/" + type + "/config", ""))
                 .forEach(setting -> all.put(setting.path("name").asText(), IN_FILE));
         all.put("connector.class", type);
         all.put("name", "validated");
         List<String> output = new ArrayList<>();
-        for (Map<String, String> config : List.of(login, all)) {
+        for (Map<String, String> config : List.of(connectionOnly, all)) {
             String body = JSON.writeValueAsString(config);
             output.add(node.send(ADMIN, "PUT", "/connector-plugins/" + type + "/config/validate", body).body());
             output.add(node.send(ADMIN, "PUT", "/connectors/validated/config", body).body());

@@ -86,8 +86,8 @@ class ClientCommandsIT {
         try {
             shell(0, "echo secret-1234 | millrace user add ann --password-stdin --write stock,orders --transactional-id 'ann-*'");
             assertThat(shell(0, "millrace user list --rights")).contains("ann    topic orders: write, create; topic stock: write, create; transactional-id ann-*: write");
-            String login = " --url https://localhost:" + http + " --user ann:secret-1234 --ca etc/tls/ca.crt";
-            shell(0, "millrace produce orders tea" + login);
+            String credentials = " --url https://localhost:" + http + " --user ann:secret-1234 --ca etc/tls/ca.crt";
+            shell(0, "millrace produce orders tea" + credentials);
             try (KafkaProducer<byte[], byte[]> producer = producer(Map.of("bootstrap.servers", "localhost:" + kafka, "transactional.id", "ann-1", "security.protocol", "SASL_SSL",
                     "sasl.mechanism", "PLAIN", "sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"ann\" password=\"secret-1234\";",
                     "ssl.truststore.type", "PEM", "ssl.truststore.location", directory.resolve("etc/tls/ca.crt").toString()))) {
@@ -96,13 +96,13 @@ class ClientCommandsIT {
                 producer.send(new ProducerRecord<>("stock", new byte[0]));
                 producer.commitTransaction();
             }
-            assertThat(shell(1, "millrace consume orders" + login)).contains("Not authorized");
+            assertThat(shell(1, "millrace consume orders" + credentials)).contains("Not authorized");
             shell(0, "millrace acl grant ann --operation read --topic 'ord*'");
-            assertThat(shell(0, "millrace consume orders" + login)).isEqualTo("tea\n");
+            assertThat(shell(0, "millrace consume orders" + credentials)).isEqualTo("tea\n");
             assertThat(shell(0, "millrace acl list ann --topic orders")).containsPattern("User:ann +ALLOW +READ +TOPIC +ord +PREFIXED").doesNotContain("stock");
-            assertThat(shell(1, "millrace acl revoke ann --all" + login)).contains("not authorized");
+            assertThat(shell(1, "millrace acl revoke ann --all" + credentials)).contains("not authorized");
             shell(0, "millrace acl revoke ann --topic 'ord*'");
-            assertThat(shell(1, "millrace consume orders" + login)).contains("Not authorized");
+            assertThat(shell(1, "millrace consume orders" + credentials)).contains("Not authorized");
             assertThat(shell(1, "millrace produce orders x --bootstrap localhost:" + kafka)).contains("--user").doesNotContain("there is no topic");
         } finally {
             shell(0, "millrace stop");

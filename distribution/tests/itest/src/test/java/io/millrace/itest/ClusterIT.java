@@ -57,9 +57,9 @@ class ClusterIT {
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_activecontrollercount")).isEqualTo(1);
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_offlinepartitionscount")).isZero();
                 assertThat(sum(first, second, "kafka_controller_kafkacontroller_fencedbrokercount")).as("both nodes report the fenced broker").isEqualTo(2);
-                Result told = Millrace.command(TIMEOUT, "status", "--data", directory.resolve("b").toString());
-                assertThat(told.exitCode()).as(told.output()).isEqualTo(3);
-                assertThat(told.output()).contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again", "lagging:")
+                Result reported = Millrace.command(TIMEOUT, "status", "--data", directory.resolve("b").toString());
+                assertThat(reported.exitCode()).as(reported.output()).isEqualTo(3);
+                assertThat(reported.output()).contains("nodes:", first.bootstrap(), second.bootstrap(), "start it again", "lagging:")
                         .containsPattern(TOPIC + " +0 +\\S+ +\\[[0-9, ]*3");
                 assertSucceeds("plugin", "remove", "early", "--data", directory.resolve("a").toString());
                 deleteTopic(first);
@@ -117,10 +117,10 @@ class ClusterIT {
     }
 
     private static int addresses(JsonNode status) {
-        int told = 0;
+        int reported = 0;
         for (JsonNode node : status.path("nodes")) {
-            told += node.path("http").asText().startsWith("127.0.0.1:") ? 1 : 0;
+            reported += node.path("http").asText().startsWith("127.0.0.1:") ? 1 : 0;
         }
-        return told;
+        return reported;
     }
 }

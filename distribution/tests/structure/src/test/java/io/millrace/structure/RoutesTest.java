@@ -65,7 +65,7 @@ class RoutesTest {
     void theSecurityPageListsEveryPermission() {
         Map<String, String> words = Map.of("LOOK", "`Describe`", "CONFIGURATIONS", "`DescribeConfigs`", "OPERATE", "`AlterConfigs`", "ADMINISTER", "`Alter`", "NONE", "none", "OWN", "any login");
         String page = read(PROJECT.resolve("docs/security.md"));
-        assertThat(Stream.of(RoutePermissions.Permission.values()).map(Enum::name)).allSatisfy(right -> assertThat(page).contains("| " + words.get(right)));
+        assertThat(Stream.of(RoutePermissions.Permission.values()).map(Enum::name)).allSatisfy(permission -> assertThat(page).contains("| " + words.get(permission)));
     }
 
     private static String read(Path file) {
