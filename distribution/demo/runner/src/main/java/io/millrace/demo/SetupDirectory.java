@@ -63,7 +63,7 @@ record SetupDirectory(Path path) {
         return read(path.resolve(TABLES_FILE)).filter(tablesId::equals).isPresent();
     }
 
-    /** Deletes what came from tables that no longer exist. Only for a setup on the user's server. */
+    /** Deletes the data captured from tables that no longer exist. Only for a setup on the user's server. */
     void resetFor(String tablesId) throws IOException {
         try (Stream<Path> files = Files.walk(path)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
