@@ -168,12 +168,16 @@ final class Raft {
             return;
         }
         if (role instanceof Leader leader) {
-            if (leader.hasLostQuorum(now)) {
-                role = new Follower(null, now, electionDeadline(now), null);
-            }
+            checkQuorum(leader, now);
         } else if (log.members().isVoter(self.id())) {
             startElection(Election.PRE_VOTE, now);
         } else {
+            role = new Follower(null, now, electionDeadline(now), null);
+        }
+    }
+
+    private void checkQuorum(Leader leader, long now) {
+        if (leader.hasLostQuorum(now)) {
             role = new Follower(null, now, electionDeadline(now), null);
         }
     }

@@ -200,10 +200,10 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
             throw new PeerRejectedException(excluded.get());
         }
         if (hello.purpose() != Hello.Purpose.CALLS && node == null) {
-            throw new PeerRejectedException("this node is standalone");
+            throw new PeerRejectedException("the contacted node is standalone");
         }
         if (hello.purpose() == Hello.Purpose.KAFKA && interBrokerFactory == null) {
-            throw new PeerRejectedException("this node is starting");
+            throw new PeerRejectedException("the contacted node is still starting");
         }
     }
 
@@ -258,7 +258,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
         }
         ClusterNode current = node;
         if (current == null) {
-            throw new PeerRejectedException("this node is standalone");
+            throw new PeerRejectedException("the contacted node is standalone");
         }
         return switch (call) {
             case REGISTER -> {
@@ -275,7 +275,7 @@ public final class Cluster implements PeerServer.Host, CallServer.Service, AutoC
                 yield ByteBuffer.allocate(Integer.BYTES).putInt(interBrokerFactory == null ? 0 : interBroker().port(request.getInt())).array();
             }
             case LOG_INFO -> current.describeLogs(request);
-            case QUORUM, JOIN, DISCOVER, PING -> throw new PeerRejectedException(call + " is not a request with a response");
+            case QUORUM, JOIN, DISCOVER, PING -> throw new PeerRejectedException("unexpected request type " + call);
         };
     }
 

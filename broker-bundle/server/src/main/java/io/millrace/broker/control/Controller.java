@@ -156,8 +156,8 @@ public final class Controller {
         List<MetadataRecord> records = new ArrayList<>();
         if (image.nodes().isLive(registration.node())) {
             restarting.add(registration.node());
-            // After a full outage the image shows all nodes as running. Removed from the ISR one by one, the first would count as lacking what the
-            // others might have committed; fenced together, all of them stay eligible.
+            // After a full outage the image shows all nodes as running. If they left the ISR one by one, the first
+            // would count as lacking records that the others might have committed. Fenced together, all stay eligible.
             if (!image.nodes().live().stream().allMatch(node -> heartbeatSeen.contains(node) || restarting.contains(node))) {
                 return Decision.rejected(Errors.NOT_CONTROLLER);
             }

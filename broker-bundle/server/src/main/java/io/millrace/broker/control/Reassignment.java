@@ -48,8 +48,8 @@ public final class Reassignment {
     }
 
     /**
-     * Returns the partition to its original replicas. New replicas that lead, or hold records that too few original ones have, become
-     * removing replicas: they stay until the original ones have caught up.
+     * Returns the partition to its original replicas. New replicas that lead, or hold records that too few original
+     * ones have, become removing replicas: they stay until the original ones have caught up.
      */
     public static PartitionState cancelled(ClusterImage image, TopicImage topic, int index) {
         PartitionState state = image.partition(topic, index);
