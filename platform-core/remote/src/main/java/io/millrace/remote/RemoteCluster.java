@@ -52,7 +52,7 @@ final class RemoteCluster implements HealthCheck, AutoCloseable {
         this.context = context;
         this.settings = settings;
         this.identity = identity;
-        this.connectionWait = new WaitReporter("waiting for the Kafka cluster at " + settings.bootstrap());
+        this.connectionWait = new WaitReporter("the Kafka cluster at " + settings.bootstrap());
         this.waitingResource = context.registerService(HttpResource.class, new WaitingResource(this::problem), null);
     }
 

@@ -18,6 +18,6 @@ record WaitingResource(Supplier<String> problem) implements HttpResource {
     @Override
     public HttpAnswer handle(HttpCall call) {
         String reason = problem.get();
-        throw new HttpError(503, "this node is waiting for the Kafka cluster" + (reason.isEmpty() ? "" : ": " + reason));
+        throw new HttpError(503, "this node waits for the Kafka cluster" + (reason.isEmpty() ? "" : ": " + reason));
     }
 }

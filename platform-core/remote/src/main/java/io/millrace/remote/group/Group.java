@@ -44,7 +44,7 @@ public final class Group implements Cluster, SharedWork, AutoCloseable {
     private volatile Assignment assignment = Assignment.NONE;
     private volatile SharedValues values;
     /** Why this node is not a member. */
-    private final WaitReporter joinWait = new WaitReporter("waiting to join the group before running connectors");
+    private final WaitReporter joinWait = new WaitReporter("the group (required to run connectors)");
     private volatile Coordinator coordinator;
 
     // Guarded by this object's lock.

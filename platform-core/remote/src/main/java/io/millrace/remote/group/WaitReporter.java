@@ -5,14 +5,14 @@ public final class WaitReporter {
 
     private static final long MINUTE_MILLIS = 60_000;
 
-    private final String prefix;
+    private final String subject;
     private String reason = "";
     private long startedAtMs;
     private long lastLoggedMs;
 
-    /** @param prefix starts each line, such as {@code waiting for the cluster} */
-    public WaitReporter(String prefix) {
-        this.prefix = prefix;
+    /** @param subject what the node waits for, such as {@code the Kafka cluster} */
+    public WaitReporter(String subject) {
+        this.subject = subject;
     }
 
     /** Returns why the node is waiting, or an empty string if it is not. */
@@ -35,7 +35,8 @@ public final class WaitReporter {
             return "";
         }
         lastLoggedMs = nowMillis;
-        return prefix + ": " + newReason + (isNew ? "" : ", for " + seconds(nowMillis) + " s so far");
+        // The launcher matches "this node waits for the " to return from a background start.
+        return "this node waits for " + subject + ": " + newReason + (isNew ? "" : ", for " + seconds(nowMillis) + " s so far");
     }
 
     /** @return the line to log; empty if the node was not waiting */
@@ -43,7 +44,7 @@ public final class WaitReporter {
         if (reason.isEmpty()) {
             return "";
         }
-        String line = "finished " + prefix + " after " + seconds(nowMillis) + " s";
+        String line = "finished waiting for " + subject + " after " + seconds(nowMillis) + " s";
         reason = "";
         return line;
     }
