@@ -47,7 +47,7 @@ class RefusedRecordsIT {
                 sink.record("lost", null, fields("id", 2)), sink.record("good", null, fields("id", 2))));
         assertThat(sink.rows("SELECT id FROM good")).containsExactly("1", "2");
         assertThat(sink.reported()).containsExactlyInAnyOrder(0L, 2L, 3L);
-        assertThat(sink.problems()).anyMatch(problem -> problem.contains("there is no table \"lost\" for the topic lost") && problem.contains("auto.create"))
+        assertThat(sink.problems()).anyMatch(problem -> problem.contains("cannot find table \"lost\" for the topic lost") && problem.contains("auto.create"))
                 .anyMatch(problem -> problem.contains("ALTER TABLE \"unkeyed\" ADD PRIMARY KEY (\"id\")"));
     }
 
@@ -113,7 +113,7 @@ class RefusedRecordsIT {
         task.put(List.of(sink.record(topic, Map.of("id", 2), fields(name + "a", 1, name + "b", 2)), sink.record(topic + "2", Map.of("id", 3), fields(name + "a", 1))));
         assertThat(sink.rows("SELECT * FROM " + topic + " ORDER BY id")).containsExactly("0|0", "1|1");
         assertThat(sink.reported()).containsExactlyInAnyOrder(2L, 3L);
-        assertThat(sink.problems()).allMatch(problem -> problem.contains("PostgreSQL keeps 63 bytes of a name"));
+        assertThat(sink.problems()).allMatch(problem -> problem.contains("PostgreSQL truncates names to 63 bytes"));
     }
 
     @Test

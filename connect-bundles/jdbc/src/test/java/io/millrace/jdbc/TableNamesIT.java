@@ -56,7 +56,7 @@ class TableNamesIT {
         assertThatThrownBy(() -> write("table.name.format", "archive.${topic}", "auto.create", "true")).isInstanceOf(DataException.class)
                 .hasMessageContaining("CREATE SCHEMA \"archive\"");
         assertThatThrownBy(() -> write("table.name.format", "archive.orders")).isInstanceOf(DataException.class)
-                .hasMessageContaining("there is no table \"archive\".\"orders\" for the topic shop.public.orders");
+                .hasMessageContaining("cannot find table \"archive\".\"orders\" for the topic shop.public.orders");
     }
 
     @Test

@@ -42,6 +42,6 @@ class AddressTest {
     @ValueSource(strings = {"jdbc:mysql://bob:s3cret@db/shop", "jdbc:postgresql//bob:s3cret@db/shop", "jdbc:postgresql://bob:s3cret@db:port/shop", "s3cret"})
     void anAddressThatCannotBeReadIsNotRepeated(String given) {
         assertThatThrownBy(() -> Address.parse("connection.url", given)).isInstanceOf(ConfigException.class)
-                .hasMessage("connection.url must be like jdbc:postgresql://host:port/database");
+                .hasMessage("connection.url must have the form jdbc:postgresql://host:port/database");
     }
 }

@@ -75,7 +75,7 @@ class VariablesTest {
     @Test
     void aVariableForNothingNamesItself() {
         assertThatThrownBy(() -> resolved("${file:db.properties:user}")).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("${file:db.properties:user} stands for nothing");
+                .hasMessageContaining("${file:db.properties:user} cannot be resolved");
         assertThatThrownBy(() -> resolved("${file:none.properties:user}")).isInstanceOf(ConfigException.class).hasMessageContaining("none.properties");
         assertThatThrownBy(() -> resolved("${env:NOWHERE}")).isInstanceOf(ConfigException.class).hasMessageContaining("NOWHERE");
     }
@@ -131,13 +131,13 @@ class VariablesTest {
                 "mine.param.allowed.paths", etc.toString()));
         assertThat(resolved("${mine:" + etc.resolve("db.properties") + ":jdbc.url} ${env:HOME_TOWN}")).isEqualTo("jdbc:postgresql://host:5432/db?a=$1 Turin");
         assertThat(resolved("${file:db.properties:password}")).as("not named, so not a variable").isEqualTo("${file:db.properties:password}");
-        assertThatThrownBy(() -> resolved("${mine:/etc/passwd:root}")).hasMessageContaining("${mine:/etc/passwd:root} stands for nothing");
+        assertThatThrownBy(() -> resolved("${mine:/etc/passwd:root}")).hasMessageContaining("${mine:/etc/passwd:root} cannot be resolved");
     }
 
     @Test
     void aPluginsProviderIsAskedOnceForEachPathAndMayBeMissingForAWhile() {
         variables = variables(List.of("vault"), Map.of("vault.class", Vault.class.getName(), "vault.param.prefix", "v-"));
-        assertThatThrownBy(() -> resolved("${vault:db:user}")).hasMessageContaining("config provider vault: there is no class").hasMessageContaining("install its plugin");
+        assertThatThrownBy(() -> resolved("${vault:db:user}")).hasMessageContaining("config provider vault: class ").hasMessageContaining("was not found").hasMessageContaining("install its plugin");
         catalog.add(new TestPlugin("vault", "1", Map.of("org.apache.kafka.common.config.provider.ConfigProvider", List.of(Vault.class.getName()))));
         Vault.asked.clear();
         Variables.Resolved resolved = variables.resolve(Map.of("a", "${vault:db:user}/${vault:db:password}", "b", "${vault:key}"));
@@ -153,8 +153,8 @@ class VariablesTest {
     void aWrongSettingIsNamed() {
         assertThatThrownBy(() -> variables(List.of("vault"), Map.of())).hasMessageContaining("set config.providers.vault.class");
         assertThatThrownBy(() -> variables(List.of(), Map.of("file.parm.allowed.paths", "x"))).hasMessageContaining("config.providers.file.parm.allowed.paths");
-        assertThatThrownBy(() -> variables(List.of(), Map.of("env.param.pattern", "x"))).hasMessageContaining("it knows allowlist.pattern only");
-        assertThatThrownBy(() -> variables(List.of(), Map.of("env.param.allowlist.pattern", "("))).hasMessageContaining("no regular expression");
+        assertThatThrownBy(() -> variables(List.of(), Map.of("env.param.pattern", "x"))).hasMessageContaining("supports only allowlist.pattern");
+        assertThatThrownBy(() -> variables(List.of(), Map.of("env.param.allowlist.pattern", "("))).hasMessageContaining("invalid regular expression");
     }
 
     /** Knows everything but what is under {@code down}. */

@@ -58,7 +58,7 @@ class ConnectorFolderTest {
         write("c.json", "{\"name\": \"c\", \"connector.class\": \"X\", \"topics\": [\"a\", \"b\", 3]}");
         assertThat(configs().getFirst()).containsEntry("topics", "a,b,3");
         write("c.json", "{\"name\": \"c\", \"connector.class\": \"X\", \"topics\": {\"a\": 1}}");
-        assertThat(complaints()).containsExactly("it is not used; the value of \"topics\" must be a text, a number, true, false or a list of them");
+        assertThat(complaints()).containsExactly("file ignored: the value of \"topics\" must be a string, a number, true, false or a list of them");
     }
 
     @Test
@@ -88,12 +88,12 @@ class ConnectorFolderTest {
         assertThat(read.findings()).extracting(Finding::name).containsExactly("a.json", "b.json", "c.json", "d.json.txt", "e.json", "g.properties");
         assertThat(read.findings()).extracting(Finding::state).containsOnly(State.FAILED);
         List<String> details = complaints();
-        assertThat(details.get(0)).startsWith("it is not used; line 2, column ").contains("was expecting comma");
+        assertThat(details.get(0)).startsWith("file ignored: line 2, column ").contains("was expecting comma");
         assertThat(details.get(1)).contains("connector b has no \"connector.class\"");
         assertThat(details.get(2)).contains("has no \"name\"");
         assertThat(details.get(3)).contains("end in .json or .properties");
-        assertThat(details.get(4)).contains("it is empty");
-        assertThat(details.get(5)).contains("another of that name in f.json");
+        assertThat(details.get(4)).contains("the file is empty");
+        assertThat(details.get(5)).contains("the same name is defined in f.json");
     }
 
     @Test
@@ -103,7 +103,7 @@ class ConnectorFolderTest {
         assertThat(read.connectors().getFirst().connector().config()).containsEntry("file", "g");
         assertThat(read.findings()).extracting(Finding::state).containsExactly(State.DEGRADED, State.DEGRADED);
         assertThat(complaints().get(0)).startsWith("line 2, column ").contains("Duplicate field 'file'");
-        assertThat(complaints().get(1)).contains("tasks.max beside \"config\" is not used");
+        assertThat(complaints().get(1)).contains("tasks.max is outside \"config\" and is ignored");
     }
 
     @Test

@@ -21,7 +21,7 @@ class ReadinessTest {
         assertThat(Readiness.of(task(RunState.FAILED, "x.Failure: broken\n\tat x", 2, 5_250, ""), 5_000).reason())
                 .isEqualTo("failed, restart 3 in 250 ms: x.Failure: broken");
         assertThat(Readiness.of(task(RunState.FAILED, "x.Failure: broken\n\tat x", 20, 0, ""), 5_000).reason())
-                .isEqualTo("failed and given up after 20 restart(s); mend the cause and restart it: x.Failure: broken");
+                .isEqualTo("failed permanently after 20 restart(s); fix the cause and restart it: x.Failure: broken");
         assertThat(Readiness.of(task(RunState.PAUSED, "", 0, 0, ""), 5_000).ready()).isFalse();
         assertThat(Readiness.of(RunState.UNASSIGNED, "waiting for the plugin of x; install it").reason()).startsWith("waiting for the plugin");
     }
