@@ -14,8 +14,8 @@ import java.util.Map;
 final class SourceConnections implements Connections {
 
     /**
-     * Properties for the MySQL and MariaDB drivers. A TINYINT(1) may be 2, a date may be 0000-00-00, and only the binary
-     * protocol sends all digits of a FLOAT.
+     * Properties for the MySQL and MariaDB drivers. A TINYINT(1) may be 2, a date may be 0000-00-00, and only the
+     * binary protocol sends all digits of a FLOAT.
      */
     private static final Map<String, String> MYSQL = Map.of("connectTimeout", "5000", "socketTimeout", "300000", "tcpKeepAlive", "true",
             "tinyInt1isBit", "false", "useServerPrepStmts", "true", "yearIsDateType", "false", "zeroDateTimeBehavior", "CONVERT_TO_NULL");

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Tables {@code source} and {@code target} with a column for every type of the server and of some extensions, and rows in the first. */
+/** Tables {@code source} (with rows) and {@code target}, with a column of every built-in and some extension types. */
 final class EveryType {
 
     /** The types that a user table's column can have. Excludes the row types of system tables. */

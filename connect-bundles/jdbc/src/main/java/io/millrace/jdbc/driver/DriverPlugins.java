@@ -6,7 +6,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Finds a driver among the plugins that the runtime offers to a task, so that the task is handed over when its driver is updated.
+ * Finds a driver among the plugins that the runtime offers to a task, so that the task is handed over when its
+ * driver is updated.
  *
  * @param finder returns the class loader of the first plugin that matches, or null
  */

@@ -115,7 +115,7 @@ public final class RowConverter {
         return new Converted(key == null ? null : extractKey(struct), struct, headers, bytes + values.length());
     }
 
-    /** A zero date of MySQL is read as null even from a NOT NULL column. Only the records that have one get an optional field. */
+    /** A MySQL zero date reads as null even in a NOT NULL column. Only such records get an optional field. */
     private RowConverter withOptional(int index) {
         ColumnMapping column = columns.get(index);
         Schema schema = column.schema();

@@ -49,7 +49,7 @@ final class Truncations {
                 + "=true to apply it").toList();
     }
 
-    /** Deletes rather than truncates: that is part of the batch's transaction in every database, and needs no further privilege. */
+    /** Uses DELETE, not TRUNCATE: it is transactional in every database and needs no extra privilege. */
     record Writer(Dialect dialect, Table table) implements RowWriter {
 
         @Override

@@ -14,7 +14,10 @@ final class BinaryPosition {
         return bytes == null ? null : PREFIX + HexFormat.of().formatHex(bytes);
     }
 
-    /** Earlier releases decoded the bytes as UTF-8. What precedes the first undecodable byte is not above the key, so rows may repeat but none is skipped. */
+    /**
+     * Earlier releases stored the bytes decoded as UTF-8. The prefix before the first undecodable byte is not greater
+     * than the key, so rows may repeat but none is skipped.
+     */
     static byte[] bytes(String position) {
         if (position.matches("\\\\x([0-9a-f]{2})*+")) {
             return HexFormat.of().parseHex(position, PREFIX.length(), position.length());

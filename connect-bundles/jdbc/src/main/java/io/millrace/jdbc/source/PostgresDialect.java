@@ -44,7 +44,7 @@ final class PostgresDialect extends Dialect {
             JOIN pg_sequence ON seqrelid IN (refobjid, objid) WHERE attrelid = to_regclass(?) AND attname = ? AND seqcache > 1""";
 
     /**
-     * Finds the transactions with a write lock on anything that this transaction has read: the tables, their partitions,
+     * Finds transactions with a write lock on anything that this transaction has read: the tables, their partitions,
      * the tables under a view, a partition's parent tables, and sequences owned by these tables or by none. An INSERT
      * locks its table before it takes a sequence value, and {@code nextval} locks its sequence.
      */

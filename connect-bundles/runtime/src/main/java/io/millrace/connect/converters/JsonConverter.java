@@ -12,9 +12,9 @@ import org.apache.kafka.connect.json.JsonConverterConfig;
 
 /**
  * A faster version of Kafka's JSON converter that produces the same bytes. Everything that depends only on the schema
- * is computed once per schema instead of once per record: the {@link JsonValueWriter} for its values, and the serialized
- * schema, which precedes every record and is several times as long as a table row. JSON without a schema is read by a
- * {@link JsonReader}.
+ * is computed once per schema instead of once per record: the {@link JsonValueWriter} for its values, and the
+ * serialized schema, which precedes every record and is several times as long as a table row. JSON without a schema is
+ * read by a {@link JsonReader}.
  */
 public final class JsonConverter extends org.apache.kafka.connect.json.JsonConverter {
 

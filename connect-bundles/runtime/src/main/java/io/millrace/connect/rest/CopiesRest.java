@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** {@code /copies}: database copies. Verification and cutover run in the background; the copy's status has their result. */
+/** {@code /copies}: database copies. Verification and cutover run in the background and report in the status. */
 final class CopiesRest {
 
 

@@ -18,7 +18,7 @@ public record InternalTopics(InternalTopic configs, InternalTopic offsets, Inter
     public static final InternalTopics BUILT_IN = new InternalTopics(InternalTopic.builtIn("connect-configs"), InternalTopic.builtIn("connect-offsets"),
             InternalTopic.builtIn("connect-status"), "connect");
 
-    /** Whether a missing topic once existed: the runtime creates configs, offsets and statuses in that order, so a later one proves it. */
+    /** Whether a missing topic once existed. Topics are created in order, so a later one proves that it did. */
     boolean isLost(InternalTopic topic, Set<String> existing) {
         return !existing.contains(topic.name())
                 && Stream.of(configs, offsets, statuses).dropWhile(other -> !other.equals(topic)).map(InternalTopic::name).anyMatch(existing::contains);

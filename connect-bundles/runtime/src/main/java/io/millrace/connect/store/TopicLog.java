@@ -110,7 +110,7 @@ final class TopicLog implements AutoCloseable {
         return false;
     }
 
-    /** Call after the first reading. @throws UnfitTopicException if all that is in the topic is of another kind */
+    /** Call after the first reading. @throws UnsuitableTopicException if all that is in the topic is of another kind */
     void check() {
         if (topic.isExternal() && stranger != null && !known) {
             String key = stranger.key() == null ? "no key" : "key " + new String(stranger.key(), StandardCharsets.UTF_8);

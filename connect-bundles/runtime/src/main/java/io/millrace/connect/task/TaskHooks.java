@@ -17,9 +17,11 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>{@code List<String> taskWarnings()}: warnings about a running task. Must return quickly.
- *   <li>{@code void usePlugins(Function<Predicate<ClassLoader>, ClassLoader>)}, before the start: the function returns the loader of the first plugin that matches,
- *       or null. The task then counts as a user of that plugin, and is handed over when the plugin is updated.
- *   <li>{@code void usePartitionCounts(ToIntFunction<String>)}, before a sink's start: partitions by topic, on the task's thread only.
+ *   <li>{@code void usePlugins(Function<Predicate<ClassLoader>, ClassLoader>)}, before the start: the function returns
+ *       the loader of the first plugin that matches, or null. The task then counts as a user of that plugin, and is
+ *       handed over when the plugin is updated.
+ *   <li>{@code void usePartitionCounts(ToIntFunction<String>)}, before a sink's start: the function returns a topic's
+ *       partition count, on the task's thread only.
  * </ul>
  *
  * <p>For use by the task's thread.
