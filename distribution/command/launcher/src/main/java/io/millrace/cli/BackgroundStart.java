@@ -14,7 +14,7 @@ final class BackgroundStart {
 
     private static final long LOOK_EVERY_MILLIS = 20;
     /** What a node says that needs others: of its own cluster, or a Kafka cluster that is there. */
-    private static final String WAITS = "this node waits for the ";
+    private static final List<String> WAITS = List.of("waiting for the metadata quorum", "waiting for the Kafka cluster", "waiting to join the group");
     private static final int LIMIT_SECONDS = 120;
 
     private final Options options;
@@ -40,7 +40,7 @@ final class BackgroundStart {
                 System.err.print(Files.readString(console));
                 return process.exitValue() == 0 ? 1 : process.exitValue();
             }
-            if (Files.readString(console).contains(WAITS)) {
+            if (WAITS.stream().anyMatch(Files.readString(console)::contains)) {
                 System.out.print(Files.readString(console));
                 System.out.println("Running in the background as process " + process.pid() + "; the node becomes ready when the wait above ends");
                 return 0;
