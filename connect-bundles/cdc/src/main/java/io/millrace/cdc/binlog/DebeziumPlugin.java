@@ -1,11 +1,13 @@
 package io.millrace.cdc.binlog;
 
 import io.debezium.connector.postgresql.PostgresConnector;
+import java.lang.reflect.Method;
 import java.sql.Driver;
 import java.util.ServiceLoader;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceTask;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.wiring.BundleWiring;
@@ -56,8 +58,8 @@ record DebeziumPlugin(ServerKind kind, ClassLoader loader) {
     }
 
     /** Returns {@code LogSignals.send} as it is defined for this plugin. */
-    java.lang.reflect.Method signalMethod() throws ReflectiveOperationException {
-        return loader.loadClass(HookClassLoader.HOOKS + "LogSignals").getMethod("send", org.apache.kafka.connect.source.SourceTask.class, String.class, String.class, String.class);
+    Method signalMethod() throws ReflectiveOperationException {
+        return loader.loadClass(HookClassLoader.HOOKS + "LogSignals").getMethod("send", SourceTask.class, String.class, String.class, String.class);
     }
 
     Driver driver() {

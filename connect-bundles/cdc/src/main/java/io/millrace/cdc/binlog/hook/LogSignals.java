@@ -28,7 +28,7 @@ public final class LogSignals implements SignalActionProvider {
     /** Debezium before 3.4 does not expose its streaming source. */
     private static final boolean EXPOSES_STREAMING_SOURCE = Stream.of(ChangeEventSourceCoordinator.class.getMethods()).anyMatch(method -> method.getName().equals("getStreamingSource"));
 
-    /** Callable from any thread. {@code BinlogSourceTask} finds this method by name. */
+    /** Callable from any thread. {@code DebeziumPlugin} finds this method by name. */
     public static void send(SourceTask task, String id, String type, String data) {
         StreamSignals signals = StreamSignals.of((BaseSourceTask<?, ?>) task);
         if (!EXPOSES_STREAMING_SOURCE) {
