@@ -101,8 +101,8 @@ final class Leader implements Role {
     }
 
     /** Records that the leader's own log is on stable storage up to that index. */
-    void onPersisted(long end) {
-        persistedIndex = end;
+    void onPersisted(long index) {
+        persistedIndex = index;
         advanceCommitIndex();
     }
 
@@ -223,8 +223,8 @@ final class Leader implements Role {
                 .map(member -> new Envelope(member, followers.get(member.id()).heartbeat(log, term, commitIndex))).toList();
     }
 
-    private void replicateTo(Member member, long end, boolean isHeartbeatDue, long now, BiConsumer<Member, Message> send) {
-        Message next = followers.get(member.id()).nextRequest(log, term, commitIndex, acknowledged(), end, isHeartbeatDue, now);
+    private void replicateTo(Member member, long index, boolean isHeartbeatDue, long now, BiConsumer<Member, Message> send) {
+        Message next = followers.get(member.id()).nextRequest(log, term, commitIndex, acknowledged(), index, isHeartbeatDue, now);
         if (next != null) {
             send.accept(member, next);
         }

@@ -74,8 +74,8 @@ public final class OfflineCopy {
     public void resetToSingleVoter(byte[] state) throws IOException {
         try (Store store = Store.open(directory, self(), false, FileChannel::open)) {
             long term = Math.max(store.electionState().term(), log.lastTerm()) + 1;
-            Members alone = new Members(List.of(self().withVoter(true)));
-            Snapshot first = new Snapshot(log.lastIndex() + 1, term, alone, new ProposalResults(ProposalResults.MAX_RESULTS).prependTo(state));
+            Members singleVoter = new Members(List.of(self().withVoter(true)));
+            Snapshot first = new Snapshot(log.lastIndex() + 1, term, singleVoter, new ProposalResults(ProposalResults.MAX_RESULTS).prependTo(state));
             EntryBatch empty = new EntryBatch(first.index(), term, List.of());
             new AcknowledgementFile(directory).delete();
             store.write(new Effects(store.electionState().withVote(term, null), first, empty, List.of()));

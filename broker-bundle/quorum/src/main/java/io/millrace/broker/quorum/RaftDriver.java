@@ -174,7 +174,7 @@ final class RaftDriver {
             proposals.sendDue(proposal -> sendToLeader(leader, proposal), raft.term(), isLeader, now());
             membershipChanges.sendDue(request -> sendToLeader(leader, request), now());
         });
-        resignations.removeIf(result -> !raft.asLeader().filter(leadership -> leadership.transferLeadership(now())).isPresent() && result.complete(null));
+        resignations.removeIf(result -> !raft.asLeader().filter(role -> role.transferLeadership(now())).isPresent() && result.complete(null));
     }
 
     private boolean sendToLeader(Member leader, Message.LeaderRequest request) {
@@ -272,7 +272,7 @@ final class RaftDriver {
 
     /** Publishes the current state to other threads, and notifies the state machine of a leader change. */
     private void publishView() {
-        boolean isLeader = raft.asLeader().filter(leadership -> lastApplied >= leadership.termStartIndex()).isPresent();
+        boolean isLeader = raft.asLeader().filter(role -> lastApplied >= role.termStartIndex()).isPresent();
         OptionalInt leader = raft.leader().map(member -> OptionalInt.of(member.node())).orElse(OptionalInt.empty());
         View before = view;
         // While there is a leader, new addresses reach the log, so a self-reported address may be the older one.
@@ -294,7 +294,7 @@ final class RaftDriver {
 
     private List<MemberStatus> progress() {
         long epochOffset = System.currentTimeMillis() - now();
-        return raft.asLeader().map(leadership -> raft.log().members().all().stream().map(member -> leadership.follower(member.id())
+        return raft.asLeader().map(role -> raft.log().members().all().stream().map(member -> role.follower(member.id())
                 .map(follower -> new MemberStatus(member, follower.matchIndex(), follower.lastContact() < 0 ? -1 : follower.lastContact() + epochOffset,
                         follower.lastCaughtUp() < 0 ? -1 : follower.lastCaughtUp() + epochOffset))
                 .orElseGet(() -> new MemberStatus(member, raft.log().lastIndex(), now() + epochOffset, now() + epochOffset))).toList()).orElse(List.of());

@@ -99,12 +99,12 @@ final class RaftSimulation {
         }
     }
 
-    private void runUntil(BooleanSupplier reached, String what) {
+    private void runUntil(BooleanSupplier reached, String action) {
         long limit = slowestWrite > 0 ? 10 * RECOVERY_MS : RECOVERY_MS;
         long deadline = now + limit;
         while (!reached.getAsBoolean()) {
             if (now > deadline) {
-                throw new Violation("timed out after %d ms without faults, waiting until %s: %s", limit, what, members);
+                throw new Violation("timed out after %d ms without faults, waiting until %s: %s", limit, action, members);
             }
             next();
         }
@@ -125,11 +125,11 @@ final class RaftSimulation {
         return slowestWrite > 0 ? slowestWrite / 4 + random.nextInt(slowestWrite) : random.nextInt(8) == 0 ? random.nextInt(100) : 1;
     }
 
-    void schedule(long millis, Runnable what) {
+    void schedule(long millis, Runnable action) {
         if (queue.size() > MAX_QUEUED_EVENTS) {
             throw new Violation("the number of messages grows without bound: %s", members);
         }
-        queue.add(new Event(now + millis, events++, what));
+        queue.add(new Event(now + millis, events++, action));
     }
 
     Member member(int node) {
@@ -150,10 +150,10 @@ final class RaftSimulation {
         }
     }
 
-    void trace(SimulatedMember member, String what, Object... values) {
+    void trace(SimulatedMember member, String action, Object... values) {
         if (trace != null) {
             // Remove the identity hash codes of arrays, which differ between runs.
-            trace.add((String.format("%6d %s ", now, member == null ? "" : member) + String.format(what, values)).replaceAll("\\[B@\\w+", "..."));
+            trace.add((String.format("%6d %s ", now, member == null ? "" : member) + String.format(action, values)).replaceAll("\\[B@\\w+", "..."));
         }
     }
 }

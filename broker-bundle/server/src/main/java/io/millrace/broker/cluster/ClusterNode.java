@@ -198,8 +198,8 @@ final class ClusterNode implements AutoCloseable {
             }
             try {
                 // No leader contacts a removed node, so it asks the members that it knows.
-                List<String> asked = seeds.isEmpty() && System.nanoTime() - fallbackAt > 0 ? reachable.get() : seeds;
-                ByteBuffer response = callController(asked, Call.REGISTER, request.bytes(), REGISTER_TIMEOUT_MILLIS);
+                List<String> target = seeds.isEmpty() && System.nanoTime() - fallbackAt > 0 ? reachable.get() : seeds;
+                ByteBuffer response = callController(target, Call.REGISTER, request.bytes(), REGISTER_TIMEOUT_MILLIS);
                 // The controller's time follows the broker epoch in the response.
                 ClockSkew.check(System.currentTimeMillis(), response.getLong(response.position() + Long.BYTES), "the controller").ifPresent(LOG::warn);
             } catch (PeerRejectedException e) {
@@ -279,12 +279,12 @@ final class ClusterNode implements AutoCloseable {
     }
 
     /** Asks a node for the local port at which its in-process clients reach a third node; 0 if there is none. */
-    int localPort(int asked, int node) throws IOException, InterruptedException {
+    int localPort(int target, int node) throws IOException, InterruptedException {
         try {
-            return links.request(address(asked).orElseThrow(() -> new IOException("node " + asked + " is not a member of the cluster")), Call.LOCAL_PORT,
+            return links.request(address(target).orElseThrow(() -> new IOException("node " + target + " is not a member of the cluster")), Call.LOCAL_PORT,
                     ByteBuffer.allocate(Integer.BYTES).putInt(node).array(), CALL_TIMEOUT_MILLIS).get(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).getInt();
         } catch (ExecutionException | TimeoutException | CancellationException e) {
-            throw new IOException("node " + asked + " did not return its local port for node " + node, e);
+            throw new IOException("node " + target + " did not return its local port for node " + node, e);
         }
     }
 

@@ -41,7 +41,7 @@ final class Discovery implements AutoCloseable {
     private static final long RESPONSE_TIMEOUT_MILLIS = 10_000;
 
     /** @param isClientListener whether the address is a client listener, which reveals the peer address */
-    private record Target(String address, boolean isClientListener, String expected) {}
+    private record Target(String address, boolean isClientListener, String expectedAddress) {}
 
     private final NodeIdentity identity;
     private final Lineage lineage;
@@ -142,7 +142,7 @@ final class Discovery implements AutoCloseable {
     private boolean probe(Target target) throws InterruptedException {
         try (PeerLinks links = new PeerLinks(() -> ClusterJoin.ANONYMOUS_HELLO, identity.authenticator())) {
             String address = target.isClientListener ? ClusterJoin.peerAddress(target.address, identity.authenticator()) : target.address;
-            handle(DiscoveryMessage.read(links.request(address, Call.DISCOVER, message(target.expected).bytes(), RESPONSE_TIMEOUT_MILLIS).get()));
+            handle(DiscoveryMessage.read(links.request(address, Call.DISCOVER, message(target.expectedAddress).bytes(), RESPONSE_TIMEOUT_MILLIS).get()));
             return true;
         } catch (ExecutionException | IOException | RuntimeException e) {
             LOG.trace("no discovery response from {}: {}", target.address, e.toString());
@@ -161,10 +161,10 @@ final class Discovery implements AutoCloseable {
         return message("");
     }
 
-    private DiscoveryMessage message(String expected) {
+    private DiscoveryMessage message(String expectedAddress) {
         ClusterNode node = clusterNode.get();
         List<String> peers = node == null ? List.of() : node.quorum().members().stream().map(Member::address).toList();
-        return new DiscoveryMessage(lineage, self.get(), clientAddress(), expected, peers);
+        return new DiscoveryMessage(lineage, self.get(), clientAddress(), expectedAddress, peers);
     }
 
     private void handle(DiscoveryMessage other) {

@@ -28,7 +28,7 @@ public final class IsrChange {
             return Decision.rejected(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
         PartitionState state = image.partition(topic.get(), request.index());
-        Errors error = check(state, image.nodes(), request);
+        Errors error = checkLeaderFencingAndIsr(state, image.nodes(), request);
         if (error != Errors.NONE) {
             return Decision.rejected(error);
         }
@@ -40,7 +40,7 @@ public final class IsrChange {
                 new LeaderElection(image.nodes()::isLive, minIsr).shrinkOrExpandIsr(state, isr))));
     }
 
-    private static Errors check(PartitionState state, ClusterNodes nodes, IsrChangeRequest request) {
+    private static Errors checkLeaderFencingAndIsr(PartitionState state, ClusterNodes nodes, IsrChangeRequest request) {
         if (!nodes.isLive(request.leader(), request.leaderBrokerEpoch())) {
             return Errors.STALE_BROKER_EPOCH;
         }

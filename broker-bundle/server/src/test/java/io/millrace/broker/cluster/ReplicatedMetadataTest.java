@@ -25,7 +25,7 @@ class ReplicatedMetadataTest {
 
     private static final Uuid SEEN = new Uuid(1, 1);
     private static final Uuid MISSED = new Uuid(1, 2);
-    private static final Uuid KEPT = new Uuid(1, 3);
+    private static final Uuid RETAINED = new Uuid(1, 3);
     private static final Uuid LATER = new Uuid(1, 4);
 
     private final ReplicatedMetadata images = new ReplicatedMetadata((_, _, _) -> { }, (_, _, _) -> { });
@@ -41,12 +41,12 @@ class ReplicatedMetadataTest {
 
     @Test
     void aNodeThatWasDownLearnsWhichOfItsTopicsWereDeleted() {
-        apply(created(SEEN), created(MISSED), created(KEPT), created(LATER));
+        apply(created(SEEN), created(MISSED), created(RETAINED), created(LATER));
         apply(new MetadataRecord.TopicDeleted(SEEN));
         // The other nodes have compacted the entries that this node needs, so it installs a snapshot.
         ReplicatedMetadata others = new ReplicatedMetadata((_, _, _) -> { }, (_, _, _) -> { });
         index = 10;
-        others.apply(index, MetadataCodec.encode(0, List.of(created(KEPT), created(LATER))));
+        others.apply(index, MetadataCodec.encode(0, List.of(created(RETAINED), created(LATER))));
         images.restore(index, others.snapshot());
         Replayed replayed = images.endReplay();
         apply(new MetadataRecord.TopicDeleted(LATER));
@@ -57,7 +57,7 @@ class ReplicatedMetadataTest {
     void imagesOfTheReplayAreNotRetained() {
         apply(created(SEEN));
         WeakReference<ClusterImage> replaced = new WeakReference<>(images.image());
-        apply(created(KEPT));
+        apply(created(RETAINED));
         System.gc();
         assertThat(replaced.get()).isNull();
     }
@@ -84,9 +84,9 @@ class ReplicatedMetadataTest {
         }, (_, _, _) -> { });
         metadata.startPublishing(metadata.endReplay().current());
         metadata.apply(1, MetadataCodec.encode(0, List.of(created(SEEN))));
-        metadata.apply(2, MetadataCodec.encode(1, List.of(created(KEPT))));
-        assertThat(published.poll(20, TimeUnit.SECONDS)).containsExactly("topic-" + KEPT);
+        metadata.apply(2, MetadataCodec.encode(1, List.of(created(RETAINED))));
+        assertThat(published.poll(20, TimeUnit.SECONDS)).containsExactly("topic-" + RETAINED);
         isFull.set(false);
-        assertThat(published.poll(20, TimeUnit.SECONDS)).containsExactlyInAnyOrder("topic-" + SEEN, "topic-" + KEPT);
+        assertThat(published.poll(20, TimeUnit.SECONDS)).containsExactlyInAnyOrder("topic-" + SEEN, "topic-" + RETAINED);
     }
 }
