@@ -140,12 +140,12 @@ class NodesOnlyTest {
 
     @Test
     void aRejectedNodeGetsAnErrorWithTheFix() {
-        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), NON_MEMBERS.get("a node with an expired certificate"))).hasMessageContaining("this node's certificate has expired")
+        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), NON_MEMBERS.get("a node with an expired certificate"))).hasMessageContaining("this node's certificate expired at")
                 .hasMessageContaining("millrace secure --node");
         Map<String, String> theirs = Map.of("ssl.certificate", directory.resolve("theirs/node.crt").toString(), "ssl.key", directory.resolve("theirs/node.key").toString());
-        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), with(theirs, theirs))).hasMessageContaining("is of another authority than this node's")
+        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), with(theirs, theirs))).hasMessageContaining("is signed by a different CA than this node's")
                 .hasMessageContaining("millrace secure --node").hasCauseInstanceOf(PeerRejectedException.class);
-        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), PeerAuthenticator.NONE)).hasMessageContaining("its clients log in over TLS")
+        assertThatThrownBy(() -> ClusterJoin.request(broker.advertised(), PeerAuthenticator.NONE)).hasMessageContaining("it requires TLS")
                 .hasMessageContaining("millrace secure --node");
     }
 
