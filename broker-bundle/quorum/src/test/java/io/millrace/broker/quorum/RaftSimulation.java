@@ -99,12 +99,12 @@ final class RaftSimulation {
         }
     }
 
-    private void runUntil(BooleanSupplier reached, String action) {
+    private void runUntil(BooleanSupplier reached, String description) {
         long limit = slowestWrite > 0 ? 10 * RECOVERY_MS : RECOVERY_MS;
         long deadline = now + limit;
         while (!reached.getAsBoolean()) {
             if (now > deadline) {
-                throw new Violation("timed out after %d ms without faults, waiting until %s: %s", limit, action, members);
+                throw new Violation("timed out after %d ms without faults, waiting until %s: %s", limit, description, members);
             }
             next();
         }
@@ -150,10 +150,10 @@ final class RaftSimulation {
         }
     }
 
-    void trace(SimulatedMember member, String action, Object... values) {
+    void trace(SimulatedMember member, String format, Object... values) {
         if (trace != null) {
             // Remove the identity hash codes of arrays, which differ between runs.
-            trace.add((String.format("%6d %s ", now, member == null ? "" : member) + String.format(action, values)).replaceAll("\\[B@\\w+", "..."));
+            trace.add((String.format("%6d %s ", now, member == null ? "" : member) + String.format(format, values)).replaceAll("\\[B@\\w+", "..."));
         }
     }
 }
