@@ -63,7 +63,7 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
         Map<String, String> values = declaredDefaults();
         for (Map.Entry<String, String> change : changed.entrySet()) {
             if (values.put(change.getKey(), change.getValue()) == null && !change.getKey().startsWith(OF_LISTENERS)) {
-                throw new IllegalArgumentException("unknown configuration key " + change.getKey());
+                throw new IllegalArgumentException("unknown setting " + change.getKey());
             }
         }
         return new BrokerConfig(data, values, changed.keySet());
@@ -107,10 +107,10 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
         try {
             value = Long.parseLong(values.get(key));
         } catch (NumberFormatException _) {
-            throw new IllegalStateException(key + "=" + values.get(key) + " is no number; correct it in millrace.properties");
+            throw new IllegalStateException(key + "=" + values.get(key) + " is not a number; correct it in millrace.properties");
         }
         if (value < min || value > max) {
-            throw new IllegalStateException(key + "=" + value + " is out of range, which is " + min + " to " + max + "; correct it in millrace.properties");
+            throw new IllegalStateException(key + "=" + value + " is outside the range " + min + " to " + max + "; correct it in millrace.properties");
         }
         return value;
     }
@@ -133,8 +133,8 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
         if (!given.isBlank()) {
             InetSocketAddress address = HostPort.parse("cluster.listen", given).toBind().getFirst();
             if (!address.isUnresolved() && !address.getAddress().isLoopbackAddress() && !isClosed && !isAnonymousAllowed()) {
-                throw new IllegalStateException("cluster.listen=" + given + " lets other machines in without encryption and authentication;"
-                        + " use a loopback address, have 'millrace secure' make certificates, or set allow.anonymous=true if the network between the nodes is trusted");
+                throw new IllegalStateException("cluster.listen=" + given + " accepts connections from other machines without encryption and authentication;"
+                        + " use a loopback address, create certificates with 'millrace secure', or set allow.anonymous=true if the network between the nodes is trusted");
             }
             return address;
         }
@@ -231,7 +231,7 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
     private long journalBytes() {
         long bytes = number("log.journal.bytes", 0, 1L << 40);
         if (bytes > 0 && bytes < Journal.LEAST_BYTES) {
-            throw new IllegalStateException("log.journal.bytes=" + bytes + " must be 0, for none, or at least " + Journal.LEAST_BYTES);
+            throw new IllegalStateException("log.journal.bytes=" + bytes + " must be 0, which disables the journal, or at least " + Journal.LEAST_BYTES);
         }
         return bytes;
     }

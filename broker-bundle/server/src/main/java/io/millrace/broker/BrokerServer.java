@@ -147,7 +147,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             }
             HostPort told = BrokerConfig.advertised(clients.getFirst(), listener.address());
             Node self = new Node(folder.nodeId(), told.host(), told.port());
-            checkAlone(security, Optional.ofNullable(last).map(_ -> "data folder " + config.data().toAbsolutePath() + " is of a node of several"));
+            checkAlone(security, Optional.ofNullable(last).map(_ -> "data directory " + config.data().toAbsolutePath() + " belongs to a node of a multi-node cluster"));
             PeerServer peers = opened(parts, PeerServer.bind(config.listenForNodes(listener.address(), last, security.nodes().isSecured())));
             HostPort toNodes = config.toldToNodes(peers.address(), told);
             NodeIdentity place = new NodeIdentity(folder.clusterId(), self.id(), folder.quorum(), addresses(clients, outer), toNodes.toString(), dirs.registry()::ids,
@@ -237,8 +237,8 @@ public final class BrokerServer implements Broker, AutoCloseable {
     /** @param others what says that there are some */
     private static void checkAlone(Security security, Optional<String> others) {
         if (security.isClosed() && !security.nodes().isSecured() && others.isPresent()) {
-            throw new IllegalStateException(others.get() + ": clients have to log in here, and this node has no certificate by which other nodes could know it;"
-                    + " have one made with 'millrace secure --node HOST --out DIR' where the cluster was secured, or set ssl.certificate and ssl.key");
+            throw new IllegalStateException(others.get() + ": this node is secured, but has no certificate with which to authenticate to other nodes;"
+                    + " create one with 'millrace secure --node HOST --out DIR' where the cluster was secured, or set ssl.certificate and ssl.key");
         }
     }
 
@@ -255,12 +255,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
             MembershipMarker.requireNone(folder.quorum(), folder.clusterId());
         }
         if (!several && folder.isJoined()) {
-            throw new IllegalStateException("data folder " + config.data().toAbsolutePath() + " was to join cluster " + folder.clusterId()
-                    + ", which was cut off before it had anything; remove it and start again with --join");
+            throw new IllegalStateException("data directory " + config.data().toAbsolutePath() + " started to join cluster " + folder.clusterId()
+                    + ", but was interrupted before it received any data; remove it and start again with --join");
         }
         if (!several && config.join().isPresent()) {
-            throw new IllegalStateException("data folder " + config.data().toAbsolutePath() + " is of a node with a cluster of its own, " + folder.clusterId()
-                    + ", which cannot join " + config.join().get() + "; choose an empty folder with --data DIR, or start it without --join");
+            throw new IllegalStateException("data directory " + config.data().toAbsolutePath() + " already belongs to its own cluster " + folder.clusterId()
+                    + " and cannot join " + config.join().get() + "; choose an empty directory with --data DIR, or start without --join");
         }
     }
 
@@ -367,7 +367,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
             parts.remove(coordinators);
             coordinators.close();
             if (!awaitDrained()) {
-                LOG.debug("{} connections are closed with requests unanswered", listeners.stream().mapToInt(Listener::connections).sum());
+                LOG.debug("closing {} connections with requests in flight", listeners.stream().mapToInt(Listener::connections).sum());
             }
         }
         listeners.forEach(Listener::close);

@@ -17,7 +17,7 @@ public final class Clockwork implements AutoCloseable {
     private boolean closed;
 
     public void start() {
-        Thread.ofVirtual().name("coordinators' clock").start(this::work);
+        Thread.ofVirtual().name("coordinator timer").start(this::work);
     }
 
     /** @see Journal#ticks */

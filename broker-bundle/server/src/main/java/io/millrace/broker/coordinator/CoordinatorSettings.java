@@ -55,6 +55,6 @@ public record CoordinatorSettings(int offsetsPartitions, int transactionPartitio
         } catch (NumberFormatException _) {
             // Told below.
         }
-        throw new IllegalStateException(key + "=" + value + " is no number from " + min + " to " + Integer.MAX_VALUE + "; correct it in millrace.properties");
+        throw new IllegalStateException(key + "=" + value + " is not a number from " + min + " to " + Integer.MAX_VALUE + "; correct it in millrace.properties");
     }
 }

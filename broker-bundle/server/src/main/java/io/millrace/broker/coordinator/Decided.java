@@ -23,7 +23,7 @@ public record Decided(PartitionLog log, long until, int epoch) {
         try {
             new LedPartition(log, epoch).awaitDurable(until);
         } catch (NotLeaderOrFollowerException moved) {
-            throw new NotCoordinatorException(log.topicPartition() + ": another node may have decided otherwise since", moved);
+            throw new NotCoordinatorException(log.topicPartition() + ": the coordinator has moved, and the new one may have decided differently", moved);
         }
     }
 

@@ -67,7 +67,7 @@ public final class Shard<M extends StateMachine> {
             machine = replay();
             appendedUntil = log.endOffset();
         } catch (RuntimeException unreadable) {
-            LOG.error("{} cannot be loaded, its groups or transactions are not served", partition(), unreadable);
+            LOG.error("cannot load {}; its groups or transactions are unavailable", partition(), unreadable);
             machine = empty.get();
             fail(new CoordinatorNotAvailableException(partition() + " cannot be loaded: " + unreadable.getMessage()));
         }
@@ -211,7 +211,7 @@ public final class Shard<M extends StateMachine> {
             return machine.nextDeadline();
         } catch (Throwable failed) {
             // The clock's thread is that of all shards.
-            LOG.error("{}: what was due could not be done", partition(), failed);
+            LOG.error("{}: a scheduled coordinator task failed, will retry", partition(), failed);
             return clockwork.ticks() + 1_000;
         } finally {
             lock.unlock();
@@ -246,12 +246,12 @@ public final class Shard<M extends StateMachine> {
                 from = to;
             }
         } catch (NotLeaderOrFollowerException moved) {
-            fail(new NotCoordinatorException("this node does not lead " + partition() + " any more"));
+            fail(new NotCoordinatorException("this node no longer leads " + partition()));
             throw failure;
         } catch (RuntimeException refused) {
             // The state is ahead of the log now. What the log has is the truth.
-            LOG.error("{}: the log refused {} records, the state is read from it again", partition(), entries.size(), refused);
-            machine.abandon(new NotCoordinatorException(partition() + " refused a record: " + refused.getMessage()));
+            LOG.error("{}: cannot append {} records; reloading the coordinator state from the log", partition(), entries.size(), refused);
+            machine.abandon(new NotCoordinatorException(partition() + " rejected a record: " + refused.getMessage()));
             try {
                 machine = replay();
             } catch (RuntimeException unreadable) {

@@ -63,7 +63,7 @@ public final class Shards<M extends StateMachine> {
                 shards.partitions.complete(count);
             } catch (Throwable failed) {
                 // Whoever came meanwhile waits for it.
-                LOG.error("{} cannot be loaded: groups or transactions are not served", topic, failed);
+                LOG.error("cannot load {}; groups or transactions are unavailable", topic, failed);
                 shards.partitions.completeExceptionally(notLoaded(topic, failed));
             }
         });
@@ -101,7 +101,7 @@ public final class Shards<M extends StateMachine> {
                     clockwork.add(shard);
                     loading.complete(shard);
                 } catch (Throwable failed) {
-                    LOG.error("{} cannot be loaded: its groups or transactions are not served", partition, failed);
+                    LOG.error("cannot load {}; its groups or transactions are unavailable", partition, failed);
                     loading.completeExceptionally(notLoaded(partition, failed));
                 }
             });
@@ -114,7 +114,7 @@ public final class Shards<M extends StateMachine> {
                 CompletableFuture<Shard<M>> loading = shards.remove(partition.partition());
                 loading.whenComplete((shard, _) -> {
                     if (shard != null) {
-                        Thread.ofVirtual().name("leave " + partition).start(() -> close(shard));
+                        Thread.ofVirtual().name("unload " + partition).start(() -> close(shard));
                     }
                 });
             }
@@ -173,7 +173,7 @@ public final class Shards<M extends StateMachine> {
     public Shard<M> of(String key) {
         Shard<M> shard = held(key);
         if (!mayLead.getAsBoolean()) {
-            throw new NotCoordinatorException(shard.partition() + ": this node does not reach the others, which may have another coordinator by now");
+            throw new NotCoordinatorException(shard.partition() + ": this node has lost its lease, and another node may be the coordinator by now");
         }
         return shard;
     }

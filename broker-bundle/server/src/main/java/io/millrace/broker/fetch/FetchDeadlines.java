@@ -84,7 +84,7 @@ final class FetchDeadlines {
             deadline.over.run();
         } catch (Throwable failed) {
             // The others wait, too.
-            LOG.error("a fetch cannot be answered whose time is up", failed);
+            LOG.error("cannot complete an expired fetch", failed);
         }
     }
 

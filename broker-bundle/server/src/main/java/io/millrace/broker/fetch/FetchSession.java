@@ -125,10 +125,10 @@ final class FetchSession {
      */
     void advance(int epoch, boolean withTopicIds) {
         if (withTopicIds != byTopicId) {
-            throw new FetchSessionTopicIdException("fetch session " + id + " is " + (byTopicId ? "" : "not ") + "by topic id, this request is otherwise; begin a new one");
+            throw new FetchSessionTopicIdException("fetch session " + id + " is " + (byTopicId ? "" : "not ") + "by topic ID, unlike this request; start a new session");
         }
         if (epoch != nextEpoch) {
-            throw new InvalidFetchSessionEpochException("fetch session " + id + ": epoch " + epoch + " instead of " + nextEpoch + "; begin a new one");
+            throw new InvalidFetchSessionEpochException("fetch session " + id + ": epoch " + epoch + " instead of " + nextEpoch + "; start a new session");
         }
         nextEpoch = FetchMetadata.nextEpoch(nextEpoch);
     }
@@ -136,7 +136,7 @@ final class FetchSession {
     /** Adds, changes and forgets partitions as the request says. */
     void take(FetchRequestData request, ClusterMetadata metadata, Call call) {
         if (owner != null && !owner.equals(call.caller().name())) {
-            throw new FetchSessionIdNotFoundException("fetch session " + id + " is not of " + call.caller().name());
+            throw new FetchSessionIdNotFoundException("fetch session " + id + " does not belong to " + call.caller().name());
         }
         owner = call.caller().name();
         // So kafka-replica-verification asks, which compares what the replicas have.

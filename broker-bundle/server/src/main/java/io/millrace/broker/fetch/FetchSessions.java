@@ -78,7 +78,7 @@ final class FetchSessions {
     synchronized FetchSession resume(int id, long now) {
         FetchSession session = byId.get(id);
         if (session == null) {
-            throw new FetchSessionIdNotFoundException("there is no fetch session " + id + "; begin a new one");
+            throw new FetchSessionIdNotFoundException("fetch session " + id + " does not exist; start a new session");
         }
         session.used(now);
         return session;

@@ -94,7 +94,7 @@ final class FetchedPartition implements Runnable {
         try {
             refused = null;
             String name = !byTopicId ? topic : metadata.image().topic(topicId).map(TopicImage::name)
-                    .orElseThrow(() -> new UnknownTopicIdException("there is no topic of id " + topicId));
+                    .orElseThrow(() -> new UnknownTopicIdException("unknown topic ID " + topicId));
             partition = new TopicPartition(name, asked.partition());
             call.check(AclOperation.READ, ResourceType.TOPIC, name);
             if (ofAnyReplica) {
@@ -129,7 +129,7 @@ final class FetchedPartition implements Runnable {
         int bytes = look(left, first, committed);
         // After the read: a former leader may have truncated its log, and the consumer would take its offset for out of range.
         if (refused == null && !isStillLed.getAsBoolean()) {
-            found = failure(new NotLeaderOrFollowerException(partition + " has another leader or leader epoch by now"));
+            found = failure(new NotLeaderOrFollowerException(partition + ": the leader or the leader epoch has changed"));
             session.outdated();
             bytes = 0;
         }
@@ -167,7 +167,7 @@ final class FetchedPartition implements Runnable {
             }
         }
         if (offset > log.endOffset() || offset < log.startOffset()) {
-            throw new OffsetOutOfRangeException(log.topicPartition() + " has offsets " + log.startOffset() + " to " + log.endOffset() + ", not " + offset);
+            throw new OffsetOutOfRangeException(log.topicPartition() + " has offsets " + log.startOffset() + " to " + log.endOffset() + "; out of range: offset " + offset);
         }
         int most = Math.min(left, asked.partitionMaxBytes());
         if (offset >= limit || most <= 0 && !first) {

@@ -56,7 +56,7 @@ final class DescribeGroups implements Handler {
             }
             described.setGroupState("Dead");
             return version < 6 ? described
-                    : described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage("there is no group " + id);
+                    : described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage("group " + id + " does not exist");
         }
         boolean settled = group.state() == GroupState.STABLE || group.state() == GroupState.COMPLETING;
         described.setGroupState(group.state().toString()).setProtocolType(group.generation().protocolType() == null ? "" : group.generation().protocolType())

@@ -182,7 +182,7 @@ final class Group {
         }
         member.update(identity, protocols);
         member.join(answer);
-        rebalance(now, "member " + member.id() + " joined again");
+        rebalance(now, "member " + member.id() + " rejoined");
     }
 
     /**
@@ -214,12 +214,12 @@ final class Group {
             return;
         }
         member.join(answer);
-        rebalance(now, "static member " + identity.instanceId() + " came back as " + identity.id());
+        rebalance(now, "static member " + identity.instanceId() + " rejoined as " + identity.id());
     }
 
     private void rebalance(long now, String why) {
         if (state != GroupState.PREPARING) {
-            LOG.debug("group {} rebalances after generation {}: {}", id, generation.number(), why);
+            LOG.debug("group {} is rebalancing after generation {}: {}", id, generation.number(), why);
             if (state == GroupState.COMPLETING) {
                 members.withdrawAssignments(now);
             }
@@ -243,7 +243,7 @@ final class Group {
     private void completeJoin(long now) {
         for (Member member : members.copy()) {
             if (!member.isJoining() && !member.isStatic()) {
-                LOG.info("group {}: member {} did not join in time and is out", id, member.id());
+                LOG.info("group {}: removed member {}, which did not rejoin within the rebalance timeout", id, member.id());
                 forget(member);
             }
         }
@@ -362,8 +362,8 @@ final class Group {
         }
         for (Member member : members.copy()) {
             if (members.get(member.id()) != null && member.sessionDeadline() <= now) {
-                LOG.info("group {}: member {} was silent for its session of {} ms and is out", id, member.id(), member.identity().sessionTimeoutMs());
-                remove(member, "was silent for too long", now);
+                LOG.info("group {}: removed member {}, which sent no heartbeat within its session timeout of {} ms", id, member.id(), member.identity().sessionTimeoutMs());
+                remove(member, "exceeded its session timeout", now);
             }
         }
         if (deadline > now) {
@@ -388,7 +388,7 @@ final class Group {
                 for (Member member : members.copy()) {
                     if (!member.isSynced()) {
                         forget(member);
-                        LOG.info("group {}: member {} did not fetch its assignment in time and is out", id, member.id());
+                        LOG.info("group {}: removed member {}, which did not send SyncGroup in time", id, member.id());
                         afterRemoval("member " + member.id() + " did not sync", now);
                     }
                 }

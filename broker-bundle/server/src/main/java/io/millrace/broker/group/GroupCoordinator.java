@@ -95,7 +95,7 @@ public final class GroupCoordinator implements AutoCloseable {
             });
         } catch (RuntimeException refused) {
             locals.remove(group, member);
-            LOG.debug("group {} has no record of {} leaving", group, member.id(), refused);
+            LOG.debug("group {}: cannot record that member {} left", group, member.id(), refused);
         }
     }
 

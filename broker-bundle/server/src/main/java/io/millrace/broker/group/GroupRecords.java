@@ -140,7 +140,7 @@ final class GroupRecords {
 
     private static void checkVersion(String what, short version) {
         if (version != VALUE_VERSION) {
-            throw new IllegalStateException("a " + what + " of version " + version + " is in the log; this release reads " + VALUE_VERSION);
+            throw new IllegalStateException("a " + what + " of version " + version + " is in the log; this release reads only version " + VALUE_VERSION);
         }
     }
 

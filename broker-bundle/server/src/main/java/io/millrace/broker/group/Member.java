@@ -70,7 +70,7 @@ final class Member {
                 }
             }
         }
-        throw new IllegalStateException("member " + id() + " speaks none of " + candidates);
+        throw new IllegalStateException("member " + id() + " supports none of the protocols " + candidates);
     }
 
     Iterable<String> protocols() {

@@ -35,7 +35,7 @@ final class SyncGroup implements Handler {
         SyncGroupRequestData request = asked.data();
         call.check(AclOperation.READ, ResourceType.GROUP, request.groupId());
         if (!asked.areMandatoryProtocolTypeAndNamePresent()) {
-            throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception("from version 5 on a member says of which protocol it is");
+            throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception("SyncGroup version 5 and later require the protocol type and name");
         }
         Shard<GroupShard> shard = groups.shards().of(request.groupId());
         CompletableFuture<SyncGroupResponseData> answer = shard.run((state, journal) -> state.membership().sync(request, journal));

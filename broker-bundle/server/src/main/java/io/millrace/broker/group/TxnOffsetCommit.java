@@ -117,7 +117,7 @@ final class TxnOffsetCommit implements Handler {
         if (!(error.exception() instanceof RetriableException)) {
             shard.refused(request.producerId(), verification);
         }
-        throw (error == Errors.NOT_ENOUGH_REPLICAS ? Errors.COORDINATOR_LOAD_IN_PROGRESS : error).exception("transaction of " + request.transactionalId()
+        throw (error == Errors.NOT_ENOUGH_REPLICAS ? Errors.COORDINATOR_LOAD_IN_PROGRESS : error).exception("transaction " + request.transactionalId()
                 + ", producer " + request.producerId() + " epoch " + request.producerEpoch() + ": " + error.message());
     }
 }

@@ -59,7 +59,7 @@ final class AlterPartitionReassignments implements Handler {
         ReassignablePartitionResponse answer = new ReassignablePartitionResponse().setPartitionIndex(partition.partitionIndex());
         Optional<TopicImage> image = metadata.image().topic(topic);
         if (image.isEmpty() || partition.partitionIndex() < 0 || partition.partitionIndex() >= image.get().partitions()) {
-            return answer.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code()).setErrorMessage("there is no partition " + topic + "-" + partition.partitionIndex());
+            return answer.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code()).setErrorMessage("partition " + topic + "-" + partition.partitionIndex() + " does not exist");
         }
         try {
             metadata.decide(now -> records(now, now.topic(image.get().id())
@@ -95,7 +95,7 @@ final class AlterPartitionReassignments implements Handler {
         Assignments.check(topic + "-" + partition.partitionIndex(), partition.replicas(), metadata);
         if (!anyFactor && partition.replicas().size() != Reassignment.targetFactor(state)) {
             throw Errors.INVALID_REPLICATION_FACTOR.exception(topic + "-" + partition.partitionIndex() + " would have " + partition.replicas().size() + " replicas instead of "
-                    + Reassignment.targetFactor(state) + ", which the request forbids; name as many nodes, or allow the change");
+                    + Reassignment.targetFactor(state) + ", but the request does not allow a change of the replication factor; keep the number of replicas, or allow the change");
         }
         return Reassignment.begin(image, topicImage, partition.partitionIndex(), partition.replicas());
     }

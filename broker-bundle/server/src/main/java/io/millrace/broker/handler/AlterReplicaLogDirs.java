@@ -66,7 +66,7 @@ final class AlterReplicaLogDirs implements Handler {
         try {
             return Path.of(folder);
         } catch (InvalidPathException none) {
-            throw new LogDirNotFoundException(folder + " is no path");
+            throw new LogDirNotFoundException(folder + " is not a valid path");
         }
     }
 }

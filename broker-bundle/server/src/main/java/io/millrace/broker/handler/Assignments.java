@@ -22,13 +22,13 @@ final class Assignments {
     static void check(String what, List<Integer> replicas, ClusterMetadata metadata) {
         ClusterNodes nodes = metadata.image().nodes();
         int self = metadata.self().id();
-        String there = nodes.isEmpty() ? "the only one is " + self : "there are " + nodes.live();
+        String there = nodes.isEmpty() ? "the only node is " + self : "the live nodes are " + nodes.live();
         if (replicas.isEmpty()) {
-            throw new InvalidReplicaAssignmentException(what + ": the assignment names no node; " + there);
+            throw new InvalidReplicaAssignmentException(what + ": the assignment is empty; " + there);
         }
         for (int node : replicas) {
             if (nodes.isEmpty() ? node != self : nodes.node(node).isEmpty()) {
-                throw new InvalidReplicaAssignmentException(what + ": there is no node " + node + "; " + there);
+                throw new InvalidReplicaAssignmentException(what + ": node " + node + " does not exist; " + there);
             }
         }
         Set<Integer> seen = new HashSet<>();
@@ -38,14 +38,14 @@ final class Assignments {
             }
         }
         if (replicas.stream().noneMatch(metadata.image()::isLive)) {
-            throw new InvalidReplicaAssignmentException(what + ": none of the nodes " + replicas + " is there; " + there);
+            throw new InvalidReplicaAssignmentException(what + ": none of the nodes " + replicas + " is live; " + there);
         }
     }
 
     /** @throws InvalidReplicaAssignmentException unless a new partition has as many replicas as the topic's first one */
     static void checkFactor(String what, List<Integer> replicas, int factor) {
         if (replicas.size() != factor) {
-            throw new InvalidReplicaAssignmentException(what + ": the assignment names " + replicas.size() + " nodes; name " + factor + ", as for partition 0");
+            throw new InvalidReplicaAssignmentException(what + ": the assignment has " + replicas.size() + " replicas; it needs " + factor + ", like partition 0");
         }
     }
 

@@ -57,7 +57,7 @@ record ConfigAlteration(ConfigResource.Type type, List<Op> ops, NodeSettings nod
             case BROKER -> BrokerKeys.dynamic(name);
             case GROUP -> GroupKeys.get(name);
             case CLIENT_METRICS -> ClientMetricsKeys.get(name);
-            default -> throw new InvalidConfigurationException(type + " has no lists");
+            default -> throw new InvalidConfigurationException(type + " has no settings of type LIST");
         };
     }
 

@@ -62,7 +62,7 @@ final class CreateAcls implements Handler {
                 added.add(new ValueSet(Authorizer.KIND, RuleText.of(rule), new byte[0]));
                 call.did("add " + rule);
                 if (!HostPatterns.canMatch(rule.entry().host())) {
-                    LOG.warn("the ACL for host '{}' matches no client: write an IP address, a CIDR block or *",
+                    LOG.warn("the ACL for host '{}' matches no client; use an IP address, a CIDR block or *",
                             Audit.line(rule.entry().host()));
                 }
             } catch (RuntimeException refused) {
@@ -86,7 +86,7 @@ final class CreateAcls implements Handler {
             throw new InvalidRequestException("Invalid empty resource name");
         }
         if (resource.name().length() + rule.entry().principal().length() > LONGEST) {
-            throw new InvalidRequestException("the names of the resource and the principal have more than " + LONGEST + " letters together");
+            throw new InvalidRequestException("the resource name and the principal together are longer than " + LONGEST + " characters");
         }
         HostPatterns.validate(rule.entry().host());
         try {

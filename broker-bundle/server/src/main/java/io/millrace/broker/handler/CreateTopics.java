@@ -128,7 +128,7 @@ final class CreateTopics implements Handler {
         for (int index = 0; index < asked.assignments().size(); index++) {
             CreatableReplicaAssignment assignment = asked.assignments().find(index);
             if (assignment == null) {
-                throw new InvalidReplicaAssignmentException("topic " + asked.name() + ": partitions must be numbered from 0 without a gap; there is none of number "
+                throw new InvalidReplicaAssignmentException("topic " + asked.name() + ": partitions must be numbered from 0 without gaps; missing is partition "
                         + index);
             }
             String what = "topic " + asked.name() + ", partition " + index;

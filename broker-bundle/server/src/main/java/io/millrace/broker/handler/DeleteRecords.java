@@ -92,15 +92,15 @@ final class DeleteRecords implements Handler {
             call.check(AclOperation.DELETE, ResourceType.TOPIC, partition.topic());
             PartitionLog log = metadata.led(partition).log();
             if (Topic.isInternal(partition.topic())) {
-                throw new InvalidTopicException("topic " + partition.topic() + " is internal: its records cannot be deleted by request");
+                throw new InvalidTopicException("topic " + partition.topic() + " is internal: DeleteRecords is not allowed");
             }
             if (!log.config().deleted()) {
-                throw new PolicyViolationException(partition + " has cleanup.policy=compact: its records go when newer ones of their key come");
+                throw new PolicyViolationException(partition + " has cleanup.policy=compact: only compaction removes its records");
             }
             long high = log.highWatermark();
             long before = offset == DeleteRecordsRequest.HIGH_WATERMARK ? high : offset;
             if (before < 0 || before > high) {
-                throw new OffsetOutOfRangeException(partition + " ends at " + high + ", cannot delete what is before " + before);
+                throw new OffsetOutOfRangeException(partition + " has high watermark " + high + "; cannot delete records before offset " + before);
             }
             result.setLowWatermark(before <= log.startOffset() ? log.startOffset() : log.deleteBefore(before));
             deletions.add(new Deletion(result, metadata.deleted(log, before)));

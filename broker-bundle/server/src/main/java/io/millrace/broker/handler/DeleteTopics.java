@@ -100,14 +100,14 @@ final class DeleteTopics implements Handler {
     private TopicImage find(DeleteTopicState asked) {
         if (asked.name() != null) {
             if (!asked.topicId().equals(Uuid.ZERO_UUID)) {
-                throw Errors.INVALID_REQUEST.exception("a topic is named by name or by id, not by both");
+                throw Errors.INVALID_REQUEST.exception("specify a topic by name or by ID, not both");
             }
             Optional<TopicImage> topic = metadata.image().topic(asked.name());
-            return topic.orElseThrow(() -> new UnknownTopicOrPartitionException("there is no topic " + asked.name()));
+            return topic.orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + asked.name() + " does not exist"));
         }
         if (asked.topicId().equals(Uuid.ZERO_UUID)) {
-            throw Errors.INVALID_REQUEST.exception("a topic is named by name or by id; there is neither");
+            throw Errors.INVALID_REQUEST.exception("the topic has neither a name nor an ID");
         }
-        return metadata.image().topic(asked.topicId()).orElseThrow(() -> new UnknownTopicIdException("there is no topic of id " + asked.topicId()));
+        return metadata.image().topic(asked.topicId()).orElseThrow(() -> new UnknownTopicIdException("unknown topic ID " + asked.topicId()));
     }
 }

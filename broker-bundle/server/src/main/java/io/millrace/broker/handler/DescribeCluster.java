@@ -39,7 +39,7 @@ final class DescribeCluster implements Handler {
         DescribeClusterRequestData request = call.as(DescribeClusterRequest.class).data();
         if (request.endpointType() != BROKERS) {
             throw (request.endpointType() == CONTROLLERS ? Errors.MISMATCHED_ENDPOINT_TYPE : Errors.UNSUPPORTED_ENDPOINT_TYPE).exception(
-                    "this is a broker's endpoint, the request asks for type " + request.endpointType());
+                    "this is a broker endpoint, but the request is for endpoint type " + request.endpointType());
         }
         DescribeClusterResponseData response = new DescribeClusterResponseData().setClusterId(metadata.clusterId()).setControllerId(metadata.controller());
         ClusterImage image = metadata.image();

@@ -71,7 +71,7 @@ final class DescribeConfigs implements Handler {
         return switch (ConfigResource.Type.forId(asked.resourceType())) {
             case TOPIC -> {
                 Topic.validate(name);
-                TopicImage topic = image.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("there is no topic " + name));
+                TopicImage topic = image.topic(name).orElseThrow(() -> new UnknownTopicOrPartitionException("topic " + name + " does not exist"));
                 yield ConfigView.withReplicas(ConfigView.ofTopic(topic.config(), metadata.settings()), image, image.partition(topic, 0).establishedReplicaCount());
             }
             case BROKER -> {
@@ -100,7 +100,7 @@ final class DescribeConfigs implements Handler {
                 }
                 yield ConfigView.ofClientMetrics(resources.of(ConfigResource.Type.CLIENT_METRICS, name));
             }
-            case UNKNOWN -> throw Errors.INVALID_REQUEST.exception("configuration of resource type " + asked.resourceType() + " is not served");
+            case UNKNOWN -> throw Errors.INVALID_REQUEST.exception("configuration of resource type " + asked.resourceType() + " is not supported");
         };
     }
 

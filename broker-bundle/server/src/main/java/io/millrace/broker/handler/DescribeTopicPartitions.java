@@ -57,7 +57,7 @@ final class DescribeTopicPartitions implements Handler {
             firstTopic = request.cursor().topicName();
             firstPartition = request.cursor().partitionIndex();
             if (firstPartition < 0) {
-                throw new InvalidRequestException("the cursor's partition is " + firstPartition);
+                throw new InvalidRequestException("invalid partition in the cursor: " + firstPartition);
             }
         }
         int left = Math.clamp(request.responsePartitionLimit(), 1, MAX_PARTITIONS);

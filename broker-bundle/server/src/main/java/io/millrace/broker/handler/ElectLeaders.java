@@ -72,7 +72,7 @@ final class ElectLeaders implements Handler {
         try {
             return call.version() == 0 ? ElectionType.PREFERRED : ElectionType.valueOf(request.data().electionType());
         } catch (IllegalArgumentException _) {
-            throw new InvalidRequestException("election type " + request.data().electionType() + " is unknown; known are 0, preferred, and 1, unclean");
+            throw new InvalidRequestException("election type " + request.data().electionType() + " is unknown; use 0 (preferred) or 1 (unclean)");
         }
     }
 
@@ -80,7 +80,7 @@ final class ElectLeaders implements Handler {
         PartitionResult result = new PartitionResult().setPartitionId(index);
         Optional<TopicImage> there = metadata.image().topic(topic).filter(image -> index >= 0 && index < image.partitions());
         if (there.isEmpty()) {
-            return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code()).setErrorMessage("there is no partition " + new TopicPartition(topic, index));
+            return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code()).setErrorMessage("partition " + new TopicPartition(topic, index) + " does not exist");
         }
         Errors error = elect(there.get(), index, type);
         return result.setErrorCode(error.code()).setErrorMessage(error.message());

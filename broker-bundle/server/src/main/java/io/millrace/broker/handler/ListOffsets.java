@@ -80,13 +80,13 @@ final class ListOffsets implements Handler {
                 throw Errors.INVALID_REQUEST.exception(partition + " occurs twice in the request");
             }
             if (asked.timestamp() < 0 && call.version() < SPECIAL_TIMES.getOrDefault(asked.timestamp(), Integer.MAX_VALUE)) {
-                throw new UnsupportedVersionException("version " + call.version() + " does not know the special time " + asked.timestamp());
+                throw new UnsupportedVersionException("version " + call.version() + " does not support the special timestamp " + asked.timestamp());
             }
             LedPartition led = metadata.readable(partition);
             led.checkEpoch(asked.currentLeaderEpoch());
             if (asked.timestamp() != ListOffsetsRequest.EARLIEST_TIMESTAMP && !led.log().knowsEnd()) {
                 throw (call.version() < FIRST_OF_UNKNOWN_END ? Errors.LEADER_NOT_AVAILABLE : Errors.OFFSET_NOT_AVAILABLE).exception(
-                        partition + ": its new leader does not know yet where consumers were told that it ends");
+                        partition + ": the new leader's high watermark has not caught up with the previous leader's yet; retry");
             }
             find(led, asked.timestamp(), committed, found);
             // Versions that cannot carry it refuse to be written with it.

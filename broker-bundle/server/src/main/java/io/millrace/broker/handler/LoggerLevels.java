@@ -96,7 +96,7 @@ final class LoggerLevels {
     }
 
     private InvalidRequestException unreachable(ReflectiveOperationException unsuited) {
-        return new InvalidRequestException("log levels cannot change while this node runs, its logging is not logback but "
+        return new InvalidRequestException("log levels cannot be changed at runtime, because the logging backend is not logback but "
                 + factory.getClass().getName() + "; change its configuration file and restart", unsuited);
     }
 }

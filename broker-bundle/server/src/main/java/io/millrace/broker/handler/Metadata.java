@@ -56,7 +56,7 @@ final class Metadata implements Handler {
     public Answer handle(Call call) {
         MetadataRequest request = call.as(MetadataRequest.class);
         if (call.version() < FIRST_VERSION_BY_ID && !request.isAllTopics() && request.data().topics().stream().anyMatch(Metadata::isById)) {
-            throw new InvalidRequestException("topics are asked for by id from version " + FIRST_VERSION_BY_ID + " on, this is version " + call.version());
+            throw new InvalidRequestException("topic IDs require Metadata version " + FIRST_VERSION_BY_ID + " or later, but the request has version " + call.version());
         }
         MetadataResponseData response = new MetadataResponseData()
                 .setClusterId(metadata.clusterId())
@@ -122,11 +122,11 @@ final class Metadata implements Handler {
     }
 
     private static TopicImage unknown(String name) {
-        throw new UnknownTopicOrPartitionException("there is no topic " + name);
+        throw new UnknownTopicOrPartitionException("topic " + name + " does not exist");
     }
 
     private static Supplier<UnknownTopicIdException> unknown(Uuid id) {
-        return () -> new UnknownTopicIdException("there is no topic of id " + id);
+        return () -> new UnknownTopicIdException("unknown topic ID " + id);
     }
 
     private MetadataResponseTopic describe(Call call, TopicImage topic, boolean operations) {

@@ -16,33 +16,33 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
  */
 final class NodeFacts {
 
-    private static final String BY_NODES = "Follows the number of nodes";
+    private static final String BY_NODES = "Depends on the number of nodes";
     private static final String FIRST_NODE = "1";
 
     private final List<Value> values = new ArrayList<>();
 
     /** @param inForce by configuration key, with the port that is listened on and the folders that there are */
     NodeFacts(Node told, Map<String, String> inForce) {
-        usual("broker.rack", ConfigType.STRING, null, "Replicas are spread over nodes, not over racks");
+        usual("broker.rack", ConfigType.STRING, null, "Rack awareness is not supported: replicas are spread over nodes");
         String authorizer = inForce.getOrDefault("authorizer.class.name", "");
         add("authorizer.class.name", ConfigType.STRING, authorizer, authorizer.isEmpty() ? ConfigSource.DEFAULT_CONFIG : ConfigSource.STATIC_BROKER_CONFIG,
-                "Whether there are access rules");
-        ofStart("listener.security.protocol.map", ConfigType.STRING, inForce.get("listener.security.protocol.map"), "Protocols by listener");
+                "Set if ACLs are enforced, empty otherwise");
+        ofStart("listener.security.protocol.map", ConfigType.STRING, inForce.get("listener.security.protocol.map"), "Security protocol of each listener");
         ofStart("inter.broker.listener.name", ConfigType.STRING, inForce.get("inter.broker.listener.name"), "The first listener");
-        ofStart("security.inter.broker.protocol", ConfigType.STRING, inForce.get("security.inter.broker.protocol"), "That of the first listener");
-        usual("group.coordinator.rebalance.protocols", ConfigType.LIST, "classic", "The groups that are served");
-        usual("remote.log.storage.system.enable", ConfigType.BOOLEAN, "false", "There is no remote storage");
-        usual("transaction.two.phase.commit.enable", ConfigType.BOOLEAN, "false", "Two-phase commit is not served");
+        ofStart("security.inter.broker.protocol", ConfigType.STRING, inForce.get("security.inter.broker.protocol"), "Security protocol of the first listener");
+        usual("group.coordinator.rebalance.protocols", ConfigType.LIST, "classic", "Supported group protocols");
+        usual("remote.log.storage.system.enable", ConfigType.BOOLEAN, "false", "Tiered storage is not supported");
+        usual("transaction.two.phase.commit.enable", ConfigType.BOOLEAN, "false", "Two-phase commit is not supported");
         ofStart("process.roles", ConfigType.LIST, "broker,controller", "Every node is broker and controller");
-        ofStart("broker.id", ConfigType.INT, told.idString(), "As node.id");
+        ofStart("broker.id", ConfigType.INT, told.idString(), "Same as node.id");
         if (!told.idString().equals(FIRST_NODE)) {
             // A node that joins is given its number, so its configuration has none.
-            ofStart("node.id", ConfigType.INT, told.idString(), "Number of this node in the cluster");
+            ofStart("node.id", ConfigType.INT, told.idString(), "ID of this node in the cluster");
         }
-        ofStart("listeners", ConfigType.LIST, inForce.get("listeners"), "Where clients are listened for");
-        ofStart("advertised.listeners", ConfigType.LIST, inForce.get("advertised.listeners"), "Where clients are told to connect");
-        ofStart("cluster.listen", ConfigType.STRING, inForce.get("cluster.listen"), "Where other nodes connect");
-        ofStart("log.dirs", ConfigType.LIST, inForce.get("log.dirs"), "Folders of the partitions' logs");
+        ofStart("listeners", ConfigType.LIST, inForce.get("listeners"), "Listeners for Kafka clients");
+        ofStart("advertised.listeners", ConfigType.LIST, inForce.get("advertised.listeners"), "Addresses that are advertised to clients");
+        ofStart("cluster.listen", ConfigType.STRING, inForce.get("cluster.listen"), "Address that other nodes connect to");
+        ofStart("log.dirs", ConfigType.LIST, inForce.get("log.dirs"), "Log directories");
     }
 
     private void usual(String name, ConfigType type, String value, String why) {

@@ -83,7 +83,7 @@ final class Produce implements Handler {
         ProduceRequest request = call.as(ProduceRequest.class);
         short acks = request.acks();
         if (acks < ALL || acks > 1) {
-            throw new InvalidRequiredAcksException("acks=" + acks + "; allowed are -1 (all), 0 and 1");
+            throw new InvalidRequiredAcksException("acks=" + acks + " is invalid; use -1 (all), 0 or 1");
         }
         List<Part> parts = parts(call, request);
         Decided joined = null;
@@ -131,7 +131,7 @@ final class Produce implements Handler {
                     part.find(metadata, call);
                     checkFormat(part, call.version(), data.records());
                     if (!(data.records() instanceof MemoryRecords records)) {
-                        throw new InvalidRecordException(part + ": there are no records");
+                        throw new InvalidRecordException(part + ": the request contains no records");
                     }
                     part.records = records;
                 } catch (RuntimeException refused) {
@@ -151,7 +151,7 @@ final class Produce implements Handler {
         try {
             ProduceRequest.validateRecords(version, records);
         } catch (IllegalArgumentException unknown) {
-            throw new UnsupportedCompressionTypeException(part + ": a batch is packed in a way that is not known: " + unknown.getMessage(), unknown);
+            throw new UnsupportedCompressionTypeException(part + ": a batch has an unknown compression type: " + unknown.getMessage(), unknown);
         }
     }
 
@@ -170,13 +170,13 @@ final class Produce implements Handler {
                 continue;
             }
             if (request.transactionalId() == null) {
-                throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception("transactional batches need the request's transactional id");
+                throw Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception("transactional batches require a transactional ID in the request");
             }
             if (first == null) {
                 call.check(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, request.transactionalId());
             }
             if (first != null && (first.producerId() != batch.producerId() || first.producerEpoch() != batch.producerEpoch())) {
-                throw Errors.INVALID_PRODUCER_ID_MAPPING.exception("one request holds batches of two transactional producers");
+                throw Errors.INVALID_PRODUCER_ID_MAPPING.exception("the request contains batches of more than one transactional producer");
             }
             first = batch;
             part.verification = transactions.isAskedFor(client)
@@ -197,7 +197,7 @@ final class Produce implements Handler {
                 if (!(error.exception() instanceof RetriableException)) {
                     part.led.log().producers().refused(first.producerId(), part.verification);
                 }
-                part.fail(call, error.exception("transaction of " + request.transactionalId() + ", producer " + first.producerId() + " epoch "
+                part.fail(call, error.exception("transaction " + request.transactionalId() + ", producer " + first.producerId() + " epoch "
                         + first.producerEpoch() + ", " + part.partition + ": " + error.message()));
             }
         }
@@ -289,7 +289,7 @@ final class Produce implements Handler {
             String topic = name;
             if (call.version() >= 13) {
                 topic = metadata.image().topic(id).map(TopicImage::name)
-                        .orElseThrow(() -> new UnknownTopicIdException("there is no topic of id " + id));
+                        .orElseThrow(() -> new UnknownTopicIdException("unknown topic ID " + id));
             }
             call.check(AclOperation.WRITE, ResourceType.TOPIC, topic);
             if (Topic.isInternal(topic)) {

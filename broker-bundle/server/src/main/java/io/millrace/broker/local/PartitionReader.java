@@ -81,7 +81,7 @@ final class PartitionReader implements LogReader {
     private RuntimeException failure(Throwable cause, long offset) {
         return switch (cause) {
             case org.apache.kafka.common.errors.OffsetOutOfRangeException _ -> new OffsetOutOfRangeException(log.topicPartition() + " has offsets "
-                    + log.startOffset() + " to " + log.endOffset() + ", not " + offset);
+                    + log.startOffset() + " to " + log.endOffset() + "; out of range: offset " + offset);
             case IOException unreadable -> new UncheckedIOException(log.topicPartition() + " cannot be read", unreadable);
             case ApiException offline -> new UncheckedIOException(new IOException(log.topicPartition() + " cannot be read: " + offline.getMessage(), offline));
             case RuntimeException broken -> broken;

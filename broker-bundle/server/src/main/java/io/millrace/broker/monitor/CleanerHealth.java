@@ -15,11 +15,11 @@ public record CleanerHealth(LogCleaner cleaner) implements HealthCheck {
         CleanerStatus status = cleaner.status();
         List<Finding> findings = new ArrayList<>();
         if (status.deadThreads() > 0) {
-            findings.add(new Finding("log cleaner", "threads", State.FAILED, status.deadThreads() + " ended, see the log; a restart begins them anew"));
+            findings.add(new Finding("log cleaner", "threads", State.FAILED, status.deadThreads() + " died; see the log, and restart the node to replace them"));
         }
         for (CleanerStatus.Uncleanable one : status.uncleanable()) {
-            findings.add(new Finding("partition", one.partition().toString(), State.DEGRADED, "not compacted, so that it grows: " + one.reason() + "; tried "
-                    + one.failures() + (one.failures() == 1 ? " time" : " times") + ", again at " + Instant.ofEpochMilli(one.retryAt())));
+            findings.add(new Finding("partition", one.partition().toString(), State.DEGRADED, "cannot be compacted and keeps growing: " + one.reason() + "; tried "
+                    + one.failures() + (one.failures() == 1 ? " time" : " times") + ", next retry at " + Instant.ofEpochMilli(one.retryAt())));
         }
         return findings;
     }

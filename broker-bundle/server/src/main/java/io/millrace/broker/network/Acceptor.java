@@ -100,7 +100,7 @@ final class Acceptor implements AcceptCounts {
 
     private void awaitRoom(ServerSocketChannel server) {
         if (!admission.hasRoom()) {
-            tell("there are {} connections (max.connections); others wait until one ends", admission.most());
+            tell("the limit of {} connections is reached (max.connections); new connections wait until one closes", admission.most());
             park(server, admission::hasRoom, Long.MAX_VALUE);
         }
     }
@@ -127,12 +127,12 @@ final class Acceptor implements AcceptCounts {
                 admit(channel, address, server);
             }
             case TooMany(int most) -> {
-                tell("client {}: refused, its address has {} connections already (max.connections.per.ip)", address.getHostAddress(), most);
+                tell("client {}: rejected, its address has {} connections already (max.connections.per.ip)", address.getHostAddress(), most);
                 refused.increment();
                 channel.close();
             }
             case TooFast(double perSecond, long millis) -> {
-                tell("client {}: refused, its address has more than {} connections per second (connection_creation_rate)", address.getHostAddress(), perSecond);
+                tell("client {}: rejected, its address has more than {} connections per second (connection_creation_rate)", address.getHostAddress(), perSecond);
                 refused.increment();
                 addressDelays.record(millis);
                 closeLater(channel, millis);
@@ -177,7 +177,7 @@ final class Acceptor implements AcceptCounts {
         }
         LOG.warn(message, arguments);
         if (unlogged > 0) {
-            LOG.warn("{} more connections had to wait or were refused before", unlogged);
+            LOG.warn("{} more connections were delayed or rejected since the last warning", unlogged);
         }
         unlogged = 0;
         loggedAt = System.nanoTime();

@@ -211,7 +211,7 @@ final class Answers {
         try {
             answer.cancel();
         } catch (RuntimeException failed) {
-            LOG.debug("{}: an answer cannot be cancelled that nobody reads: {}", connection, failed.toString());
+            LOG.debug("{}: cannot cancel a pending response: {}", connection, failed.toString());
         }
     }
 

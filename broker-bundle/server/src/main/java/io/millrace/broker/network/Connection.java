@@ -140,7 +140,7 @@ final class Connection {
         } catch (IOException gone) {
             LOG.debug("client {}: {}", peer, gone.toString());
         } catch (RuntimeException | Error broken) {
-            LOG.error("client {}: cannot be let in", peer, broken);
+            LOG.error("client {}: handshake failed unexpectedly", peer, broken);
         } finally {
             enteringSince = 0;
             entering.ended(this, caller != null);
@@ -197,7 +197,7 @@ final class Connection {
             for (ByteBuffer frame; !goesOn && (frame = next()) != null; ) {
                 answers.add(handle(frame));
                 if (login != null && login.failure() != null) {
-                    LOG.warn("client {}: {} did not log in anew: {}", peer, Audit.line(caller.name()), Audit.line(login.failure()));
+                    LOG.warn("client {}: {} failed to re-authenticate: {}", peer, Audit.line(caller.name()), Audit.line(login.failure()));
                     draining = true;
                     return;
                 }
@@ -210,7 +210,7 @@ final class Connection {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (Throwable broken) {
-            LOG.error("client {}: cannot serve the connection, which is closed", peer, broken);
+            LOG.error("client {}: unexpected error; connection closed", peer, broken);
         } finally {
             if (!draining && !goesOn) {
                 close();
@@ -273,7 +273,7 @@ final class Connection {
         long now = System.currentTimeMillis();
         AbstractResponse response = Entry.login(login, call, now);
         if (response == null && login.isOver(now)) {
-            throw new MalformedRequestException("the login of " + Audit.line(caller.name()) + " is over, by connections.max.reauth.ms or by the end of its token");
+            throw new MalformedRequestException("the session of " + Audit.line(caller.name()) + " has expired (connections.max.reauth.ms, or the expiry of its token)");
         }
         return response;
     }

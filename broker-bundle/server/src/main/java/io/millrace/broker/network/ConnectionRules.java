@@ -42,7 +42,7 @@ public record ConnectionRules(int most, int mostOfListener, int mostPerAddress, 
                     counts.put(address, count);
                 }
             } catch (UnknownHostException _) {
-                throw new IllegalArgumentException("'" + override.strip() + "': there is no such host");
+                throw new IllegalArgumentException("'" + override.strip() + "': unknown host");
             } catch (IndexOutOfBoundsException | NumberFormatException _) {
                 throw new IllegalArgumentException("'" + override.strip() + "' is not HOST:COUNT");
             }

@@ -65,13 +65,13 @@ final class FrameReader {
         }
         if (!fill(Integer.BYTES)) {
             if (ahead.hasRemaining()) {
-                throw new EOFException("the connection ended within a frame's size");
+                throw new EOFException("the connection closed within the size field of a frame");
             }
             return null;
         }
         int size = ahead.getInt();
         if (size <= 0 || size > maxBytes) {
-            throw new MalformedRequestException("a frame of " + size + " bytes; allowed are 1 to " + maxBytes
+            throw new MalformedRequestException("a frame of " + size + " bytes is outside the range 1 to " + maxBytes
                     + " (socket.request.max.bytes). Not a Kafka client, or one that expects TLS?");
         }
         if (ahead.remaining() < size) {
@@ -163,7 +163,7 @@ final class FrameReader {
     }
 
     private static EOFException ended(int size) {
-        return new EOFException("the connection ended within a frame of " + size + " bytes");
+        return new EOFException("the connection closed within a frame of " + size + " bytes");
     }
 
     /** When the last frame was complete, as {@link System#nanoTime} counts. */

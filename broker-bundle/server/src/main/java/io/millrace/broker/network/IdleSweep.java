@@ -53,16 +53,16 @@ final class IdleSweep implements IdleCounts {
                 idle.increment();
                 connection.close();
             } else if (connection.entersFor(Entering.LIMIT)) {
-                LOG.warn("{}: closed, its client had not logged in within {} s", connection, TimeUnit.NANOSECONDS.toSeconds(Entering.LIMIT));
+                LOG.warn("{}: closed, the client did not authenticate within {} s", connection, TimeUnit.NANOSECONDS.toSeconds(Entering.LIMIT));
                 idle.increment();
                 connection.close();
             } else if (connection.owesRequestFor(maxFrame)) {
-                LOG.warn("{}: closed, the rest of a request did not come within {} ms ({})", connection, TimeUnit.NANOSECONDS.toMillis(maxFrame),
-                        isShort ? "others wait for memory" : "request.receive.timeout.ms");
+                LOG.warn("{}: closed, the rest of a request did not arrive within {} ms ({})", connection, TimeUnit.NANOSECONDS.toMillis(maxFrame),
+                        isShort ? "other requests are waiting for memory" : "request.receive.timeout.ms");
                 halfSent.increment();
                 connection.close();
             } else if (isShort && connection.holdsResponseFor(WHILE_SHORT)) {
-                LOG.warn("{}: closed, its client did not read a response for {} ms while others wait for memory", connection,
+                LOG.warn("{}: closed, the client did not read a response for {} ms while other requests are waiting for memory", connection,
                         TimeUnit.NANOSECONDS.toMillis(WHILE_SHORT));
                 unread.increment();
                 connection.close();

@@ -92,7 +92,7 @@ public final class Listener implements AutoCloseable {
         try {
             servers.add(bind(address));
         } catch (IllegalStateException taken) {
-            LOG.info("{}; clients that look for this broker there do not find it", taken.getMessage());
+            LOG.info("{}; clients that connect to that address will not reach this broker", taken.getMessage());
         }
     }
 
@@ -105,7 +105,7 @@ public final class Listener implements AutoCloseable {
             closeQuietly(server);
             String host = address.getHostString().indexOf(':') < 0 ? address.getHostString() : "[" + address.getHostString() + "]";
             throw new IllegalStateException("cannot listen on " + host + ":" + address.getPort() + ": " + taken.getMessage()
-                    + "; stop the program that uses it or choose another one with --listen HOST:PORT", taken);
+                    + "; stop the program that uses the port, or choose another one with --listen HOST:PORT", taken);
         }
     }
 
@@ -263,7 +263,7 @@ public final class Listener implements AutoCloseable {
         try {
             idle.over(connections);
         } catch (RuntimeException | Error failed) {
-            LOG.error("connections were not looked at that may be idle", failed);
+            LOG.error("the check for idle connections failed", failed);
         }
     }
 

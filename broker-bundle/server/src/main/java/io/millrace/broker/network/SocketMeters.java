@@ -16,34 +16,34 @@ public final class SocketMeters {
 
     private static final Meter CONNECTIONS = Meter.gauge("kafka_server_socket_server_metrics_connection_count", "Connections.")
             .as(OF_PROCESSOR + "#connection-count");
-    private static final Meter CREATIONS = Meter.counter("kafka_server_socket_server_metrics_connection_creation_total", "Connections ever accepted.")
+    private static final Meter CREATIONS = Meter.counter("kafka_server_socket_server_metrics_connection_creation_total", "Connections accepted.")
             .as(OF_PROCESSOR + "#connection-creation-*");
-    private static final Meter CLOSES = Meter.counter("kafka_server_socket_server_metrics_connection_close_total", "Connections ever ended.")
+    private static final Meter CLOSES = Meter.counter("kafka_server_socket_server_metrics_connection_close_total", "Connections closed.")
             .as(OF_PROCESSOR + "#connection-close-*");
-    private static final Meter ACCEPTS = Meter.counter("kafka_server_socket_server_metrics_connection_accept_total", "Connections ever accepted.")
+    private static final Meter ACCEPTS = Meter.counter("kafka_server_socket_server_metrics_connection_accept_total", "Connections accepted.")
             .as(OF_LISTENER + "#connection-accept-*");
-    private static final Meter AUTHENTICATED = Meter.counter("kafka_server_socket_server_metrics_successful_authentication_total", "Clients that logged in.")
+    private static final Meter AUTHENTICATED = Meter.counter("kafka_server_socket_server_metrics_successful_authentication_total", "Successful authentications.")
             .as(OF_PROCESSOR + "#successful-authentication-*");
     private static final Meter NOT_AUTHENTICATED = Meter.counter("kafka_server_socket_server_metrics_failed_authentication_total",
-            "Clients that were refused as they did not say who they are.").as(OF_PROCESSOR + "#failed-authentication-*");
-    private static final Meter NODE_ACCEPTS = Meter.counter("kafka_server_socket_server_metrics_broker_connection_accept_total", "Connections ever accepted.")
+            "Failed authentications.").as(OF_PROCESSOR + "#failed-authentication-*");
+    private static final Meter NODE_ACCEPTS = Meter.counter("kafka_server_socket_server_metrics_broker_connection_accept_total", "Connections accepted.")
             .as(ALL + "#broker-connection-accept-*");
-    private static final Meter BLOCKED = Meter.counter("kafka_network_acceptor_blocked_nanoseconds_total", "For how long nothing was accepted because of limits.")
+    private static final Meter BLOCKED = Meter.counter("kafka_network_acceptor_blocked_nanoseconds_total", "Time during which connection limits blocked the acceptor.")
             .as("kafka.network:type=Acceptor,name=AcceptorBlockedPercent,listener={listener}");
     private static final Meter DELAYED = Meter.gauge("kafka_server_socket_server_metrics_connection_accept_throttle_time",
-            "Milliseconds for which connections waited of late because of max.connection.creation.rate; the mean of those that did.")
+            "Recent average delay in milliseconds of connections throttled by max.connection.creation.rate.")
             .as(OF_LISTENER + "#connection-accept-throttle-time");
     private static final Meter ADDRESS_DELAYED = Meter.gauge("kafka_server_socket_server_metrics_ip_connection_accept_throttle_time",
-            "Milliseconds for which connections were kept of late before they were closed because of their address' connection_creation_rate.")
+            "Recent delay in milliseconds before connections were closed because of their address's connection_creation_rate.")
             .as(OF_LISTENER + "#ip-connection-accept-throttle-time");
-    private static final Meter REFUSED = Meter.counter("millrace_connections_refused_total", "Connections closed without being served, because of limits of their address.");
-    private static final Meter EXPIRED = Meter.counter("millrace_connections_expired_total", "Connections closed because their clients did nothing.");
+    private static final Meter REFUSED = Meter.counter("millrace_connections_refused_total", "Connections rejected because of per-address limits.");
+    private static final Meter EXPIRED = Meter.counter("millrace_connections_expired_total", "Connections closed because their clients were inactive.");
     private static final Meter IN_FLIGHT = Meter.gauge("millrace_requests_in_flight", "Requests read but not answered.");
     private static final Meter DEPLETED = Meter.counter("kafka_server_socket_server_metrics_memory_pool_depleted_nanoseconds_total",
-            "For how long requests waited for memory.").as(ALL + "#MemoryPoolDepletedTimeTotal");
+            "Time that requests waited for memory.").as(ALL + "#MemoryPoolDepletedTimeTotal");
     private static final Meter DEPLETED_PERCENT = Meter.gauge("kafka_server_socket_server_metrics_memory_pool_depleted_percent",
-            "Share of the time of late in which requests waited for memory.").as(ALL + "#MemoryPoolAvgDepletedPercent");
-    private static final Meter RESPONSES = Meter.gauge("millrace_response_memory_bytes", "Memory of responses that are made and not sent.");
+            "Recent share of time in which requests waited for memory.").as(ALL + "#MemoryPoolAvgDepletedPercent");
+    private static final Meter RESPONSES = Meter.gauge("millrace_response_memory_bytes", "Memory used by responses that are not sent yet.");
 
     private final List<Listener> listeners;
     private final NetworkMemory memory;

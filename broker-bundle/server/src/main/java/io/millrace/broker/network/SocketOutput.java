@@ -47,7 +47,7 @@ final class SocketOutput implements TransferableChannel {
     private int copy(FileChannel file, long position, long count) throws IOException {
         ByteBuffer some = ByteBuffer.allocate((int) Math.min(count, WAITING_WRITE));
         if (file.read(some, position) <= 0) {
-            throw new IOException("the log's file ends at " + file.size() + ", before position " + position + " of a response being sent");
+            throw new IOException("the segment file ends at " + file.size() + ", before position " + position + " of a response being sent");
         }
         some.flip();
         int sent = 0;

@@ -26,7 +26,7 @@ public record QuotaAlteration(ClientQuotaEntity entity, Map<String, Double> chan
         Map<String, Double> after = new HashMap<>(before.of(entity));
         changes.forEach((key, value) -> {
             QuotaType type = QuotaType.of(key).filter(known -> known.isOfAddress() == address)
-                    .orElseThrow(() -> new InvalidRequestException(key + " is no quota of " + entity.entries().keySet()));
+                    .orElseThrow(() -> new InvalidRequestException(key + " is not a valid quota for " + entity.entries().keySet()));
             if (value == null) {
                 after.remove(key);
                 return;
@@ -46,11 +46,11 @@ public record QuotaAlteration(ClientQuotaEntity entity, Map<String, Double> chan
         }
         entity.entries().forEach((type, name) -> {
             if (!ClientQuotaEntity.isValidEntityType(type)) {
-                throw new InvalidRequestException("entity type " + type + " is unknown; known are user, client-id and ip");
+                throw new InvalidRequestException("entity type " + type + " is unknown; use user, client-id or ip");
             }
             if (name != null && (name.isEmpty() || name.length() > MAX_NAME)) {
-                throw new InvalidRequestException("entity " + type + " has a name of " + name.length() + " characters; allowed are 1 to " + MAX_NAME
-                        + ", or the default entity");
+                throw new InvalidRequestException("entity " + type + " has a name of " + name.length() + " characters; the allowed length is 1 to " + MAX_NAME
+                        + ", or use the default entity");
             }
         });
         if (entity.entries().containsKey(ClientQuotaEntity.IP)) {
@@ -69,10 +69,10 @@ public record QuotaAlteration(ClientQuotaEntity entity, Map<String, Double> chan
         try {
             written = InetAddress.ofLiteral(address).getHostAddress();
         } catch (IllegalArgumentException _) {
-            throw new InvalidRequestException("ip " + address + " is no address; write it in numbers, such as 192.0.2.1");
+            throw new InvalidRequestException("ip " + address + " is not an IP address; use a numeric address such as 192.0.2.1");
         }
         if (!written.equals(address)) {
-            throw new InvalidRequestException("ip " + address + " is written " + written);
+            throw new InvalidRequestException("ip " + address + " must be written as " + written);
         }
     }
 }

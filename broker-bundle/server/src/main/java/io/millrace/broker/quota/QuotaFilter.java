@@ -50,13 +50,13 @@ public final class QuotaFilter {
             throw new InvalidRequestException("a component of the filter has no entity type");
         }
         if (!ClientQuotaEntity.isValidEntityType(type)) {
-            throw new UnsupportedVersionException("entity type " + type + " is unknown; known are user, client-id and ip");
+            throw new UnsupportedVersionException("entity type " + type + " is unknown; use user, client-id or ip");
         }
         if (exact.containsKey(type) || any.contains(type)) {
             throw new InvalidRequestException("entity type " + type + " occurs twice in the filter");
         }
         if ((component.match() == Match.EXACT) == (component.name() == null)) {
-            throw new InvalidRequestException("entity type " + type + ": an exact match needs a name, any other has none");
+            throw new InvalidRequestException("entity type " + type + ": an exact match needs a name, and other match types must not have one");
         }
         if (component.match() == Match.ANY) {
             any.add(type);

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Kafka's metrics of client quotas, for those whom a quota limits: what they use of it, and for how long they are throttled. */
 public final class QuotaMeters implements MeterSource {
 
-    private static final String HELP_THROTTLE = "Milliseconds for which clients were throttled of late; the mean of those that were.";
+    private static final String HELP_THROTTLE = "Recent average throttle time of throttled clients, in milliseconds.";
 
     private final Quotas quotas;
 

@@ -60,7 +60,7 @@ public enum QuotaType {
             return "quota " + key + "=" + value + " is larger than " + most;
         }
         if (whole != Whole.NO && Math.abs(Math.rint(value) - value) > EPSILON) {
-            return "quota " + key + "=" + value + " must be a whole number";
+            return "quota " + key + "=" + value + " must be an integer";
         }
         return null;
     }

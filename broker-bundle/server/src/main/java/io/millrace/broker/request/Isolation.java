@@ -17,6 +17,6 @@ public final class Isolation {
         if (level == IsolationLevel.READ_UNCOMMITTED.id()) {
             return false;
         }
-        throw new InvalidRequestException("there is no isolation level " + level + "; 0 is read_uncommitted, 1 is read_committed");
+        throw new InvalidRequestException("unknown isolation level " + level + "; 0 is read_uncommitted, 1 is read_committed");
     }
 }

@@ -26,7 +26,7 @@ public final class CordonedDirs implements SettingsFollower {
         List<Path> cordoned = value.strip().equals(ALL) ? folders : paths(KEY, value);
         for (Path folder : cordoned) {
             if (!folders.contains(folder)) {
-                throw new IllegalStateException(KEY + "=" + value + ": " + folder + " is none of the log folders, which are " + folders);
+                throw new IllegalStateException(KEY + "=" + value + ": " + folder + " is not one of the log directories " + folders);
             }
         }
         return Set.copyOf(cordoned);
@@ -41,8 +41,8 @@ public final class CordonedDirs implements SettingsFollower {
             }
             Path path = Path.of(text.strip()).normalize();
             if (!path.isAbsolute() || paths.contains(path)) {
-                throw new IllegalStateException(key + "=" + value + ": " + path + (path.isAbsolute() ? " is there twice" : " is not absolute")
-                        + "; write absolute paths, separated by commas");
+                throw new IllegalStateException(key + "=" + value + ": " + path + (path.isAbsolute() ? " is listed twice" : " is not absolute")
+                        + "; use absolute paths, separated by commas");
             }
             paths.add(path);
         }

@@ -47,19 +47,19 @@ public final class DataFolder implements AutoCloseable {
         ProcessLock lock = null;
         try {
             Files.createDirectories(path);
-            lock = ProcessLock.take(path.resolve(LOCK)).orElseThrow(() -> new IllegalStateException("data folder " + path.toAbsolutePath()
-                    + " is in use by another instance; stop that one (./millrace stop) or choose another folder with --data DIR"));
+            lock = ProcessLock.take(path.resolve(LOCK)).orElseThrow(() -> new IllegalStateException("data directory " + path.toAbsolutePath()
+                    + " is in use by another instance; stop that one (./millrace stop) or choose another directory with --data DIR"));
             return new DataFolder(path, lock, identify(path, nodeId, forNobody));
         } catch (IOException | RuntimeException failed) {
             closeQuietly(lock);
-            throw failed instanceof IllegalStateException told ? told : new IllegalStateException("data folder " + path.toAbsolutePath()
-                    + " cannot be used: " + reason(failed) + "; give this user the right to write there or choose another folder with --data DIR", failed);
+            throw failed instanceof IllegalStateException told ? told : new IllegalStateException("data directory " + path.toAbsolutePath()
+                    + " cannot be used: " + reason(failed) + "; give this user write permission, or choose another directory with --data DIR", failed);
         }
     }
 
     /** @throws IllegalStateException if no node has ever run on it, or one does now */
     public static DataFolder ofStoppedNode(Path path) {
-        Supplier<IllegalStateException> none = () -> new IllegalStateException("there is no data of a node in " + path.toAbsolutePath().getParent() + "; name its directory with --data DIR");
+        Supplier<IllegalStateException> none = () -> new IllegalStateException("no node data found in " + path.toAbsolutePath().getParent() + "; specify the data directory with --data DIR");
         if (Files.notExists(path.resolve(IDENTITY))) {
             throw none.get();
         }
@@ -80,11 +80,11 @@ public final class DataFolder implements AutoCloseable {
             String cluster = identity.getProperty("cluster.id");
             String node = identity.getProperty("node.id");
             if (cluster == null || node == null) {
-                throw new IllegalStateException(file.toAbsolutePath() + " lacks cluster.id or node.id; restore it from a copy");
+                throw new IllegalStateException(file.toAbsolutePath() + " lacks cluster.id or node.id; restore it from a backup");
             }
             if (nodeId.isPresent() && !node.equals(String.valueOf(nodeId.getAsInt()))) {
-                throw new IllegalStateException("data folder " + path.toAbsolutePath() + " belongs to node " + node + ", but node.id=" + nodeId.getAsInt()
-                        + "; set node.id=" + node + " or choose another folder with --data DIR");
+                throw new IllegalStateException("data directory " + path.toAbsolutePath() + " belongs to node " + node + ", but node.id=" + nodeId.getAsInt()
+                        + "; set node.id=" + node + " or choose another directory with --data DIR");
             }
             return new Identity(cluster, Integer.parseInt(node), Boolean.parseBoolean(identity.getProperty(JOINED)));
         }

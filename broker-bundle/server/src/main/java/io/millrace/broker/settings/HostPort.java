@@ -24,23 +24,23 @@ public record HostPort(String host, int port) {
     /** @throws IllegalStateException naming what is wrong and the mend */
     public static HostPort parse(String key, String text) {
         if (text.indexOf(',') >= 0) {
-            throw wrong(key, text, "is more than one address", "write one HOST:PORT");
+            throw wrong(key, text, "is more than one address", "use one HOST:PORT");
         }
         int scheme = text.indexOf("://");
         if (scheme >= 0) {
-            throw wrong(key, text, "begins with a protocol", "write " + text.substring(scheme + 3));
+            throw wrong(key, text, "starts with a protocol", "use " + text.substring(scheme + 3));
         }
         if (text.chars().anyMatch(Character::isWhitespace)) {
-            throw wrong(key, text, "has a space in it", "write HOST:PORT");
+            throw wrong(key, text, "contains a space", "use HOST:PORT");
         }
         int colon = text.lastIndexOf(':');
         String host = colon < 0 ? "" : text.substring(0, colon).replaceAll("^\\[(.*)]$", "$1");
         String port = text.substring(colon + 1);
         if (host.isEmpty() || !isHost(host)) {
-            throw wrong(key, text, "is no address", "write HOST:PORT such as 127.0.0.1:9092");
+            throw wrong(key, text, "is not an address", "use HOST:PORT such as 127.0.0.1:9092");
         }
         if (!PORT.matcher(port).matches() || Integer.parseInt(port) > 65_535) {
-            throw wrong(key, text, "has no port", "write HOST:PORT with a port from 1 to 65535, such as " + host + ":9092");
+            throw wrong(key, text, "has no port", "use HOST:PORT with a port from 1 to 65535, such as " + host + ":9092");
         }
         return new HostPort(host, Integer.parseInt(port));
     }
@@ -49,11 +49,11 @@ public record HostPort(String host, int port) {
     public static HostPort parseAdvertised(String key, String text) {
         HostPort told = parse(key, text);
         if (told.port == 0) {
-            throw wrong(key, text, "has port 0, to which nobody can connect", "write the port that clients use");
+            throw wrong(key, text, "has port 0, to which clients cannot connect", "use the port that clients connect to");
         }
         InetAddress address = literal(told.host);
         if (address != null && (address.isAnyLocalAddress() || address.isMulticastAddress() || told.host.equals("255.255.255.255"))) {
-            throw wrong(key, text, "is no address to which clients can connect", "write a name or an address of this machine that they know; where to listen is the key listen");
+            throw wrong(key, text, "is not an address that clients can connect to", "use a host name or address of this machine that they can reach, and set the bind address with listen");
         }
         return told;
     }

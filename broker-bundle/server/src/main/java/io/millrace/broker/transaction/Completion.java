@@ -96,7 +96,7 @@ final class Completion {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException failed) {
-            LOG.debug("transaction of {} meets an obstacle", prepared.id(), failed);
+            LOG.debug("transaction {}: first attempt to complete it failed", prepared.id(), failed);
         }
         if (done) {
             complete = true;
@@ -135,17 +135,17 @@ final class Completion {
                 }
                 obstacle = "no marker on " + left + " yet";
             } catch (NotCoordinatorException moved) {
-                LOG.info("transaction of {} is completed by the node that coordinates it by now", prepared.id());
+                LOG.info("transaction {}: the coordinator has moved, and the new one will complete it", prepared.id());
                 return false;
             } catch (RuntimeException | Error failed) {
                 obstacle = failed.toString();
             }
             if (pause == FIRST_PAUSE_MS || pause == LONGEST_PAUSE_MS) {
-                LOG.warn("transaction of {} (producer {}, epoch {}) stays {}: {}; trying on", prepared.id(), prepared.producerId(), prepared.epoch(),
+                LOG.warn("transaction {} (producer {}, epoch {}) is still in state {}: {}; will retry", prepared.id(), prepared.producerId(), prepared.epoch(),
                         prepared.state(), obstacle);
             }
             if (stopping.await(pause, TimeUnit.MILLISECONDS)) {
-                LOG.warn("transaction of {} stays {}: it is completed when the node starts again", prepared.id(), prepared.state());
+                LOG.warn("transaction {} is still in state {}; it will be completed when the node starts again", prepared.id(), prepared.state());
                 return false;
             }
             pause = Math.min(pause * 2, LONGEST_PAUSE_MS);

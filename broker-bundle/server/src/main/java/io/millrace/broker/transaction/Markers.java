@@ -89,10 +89,10 @@ final class Markers {
                             led.leaderEpoch(), true).lastOffset() + 1);
                 }
             } catch (InvalidProducerEpochException | TransactionCoordinatorFencedException late) {
-                LOG.warn("{}: marker of producer {} epoch {} came too late: {}", partition, producerId, producerEpoch, late.getMessage());
+                LOG.warn("{}: transaction marker of producer {} epoch {} was fenced: {}", partition, producerId, producerEpoch, late.getMessage());
                 result = Errors.forException(late);
             } catch (ApiException refused) {
-                LOG.warn("{}: marker of producer {} epoch {} was refused: {}", partition, producerId, producerEpoch, refused.toString());
+                LOG.warn("{}: transaction marker of producer {} epoch {} was rejected: {}", partition, producerId, producerEpoch, refused.toString());
                 result = Errors.forException(refused);
             }
             results.put(partition, result);

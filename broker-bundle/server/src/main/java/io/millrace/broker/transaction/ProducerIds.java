@@ -39,7 +39,7 @@ final class ProducerIds {
             return first;
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new CoordinatorNotAvailableException("the node stops");
+            throw new CoordinatorNotAvailableException("the node is shutting down");
         }
     }
 }

@@ -80,10 +80,10 @@ public final class TransactionCoordinator implements AutoCloseable {
         }
         try {
             shard.run((state, journal) -> state.rejoin(lost, journal))
-                    .forEach(rejoined -> LOG.warn("transaction of {} goes on with {}: of what was not acknowledged, records came to the disk without the coordinator's",
+                    .forEach(rejoined -> LOG.warn("transaction {} continues with partitions {}: unacknowledged records reached the disk, but the coordinator's record of them did not",
                             rejoined.id(), rejoined.partitions()));
         } catch (ApiException offline) {
-            LOG.warn("{}: open transactions are not compared with the partitions' logs: {}", shard.partition(), offline.getMessage());
+            LOG.warn("{}: cannot reconcile open transactions with the partition logs: {}", shard.partition(), offline.getMessage());
         }
     }
 
@@ -284,7 +284,7 @@ public final class TransactionCoordinator implements AutoCloseable {
             decided.awaitDurable();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            throw new CoordinatorNotAvailableException("the node stops");
+            throw new CoordinatorNotAvailableException("the node is shutting down");
         }
     }
 

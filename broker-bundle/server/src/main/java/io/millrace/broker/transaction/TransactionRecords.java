@@ -121,7 +121,7 @@ final class TransactionRecords {
         ByteBufferAccessor in = new ByteBufferAccessor(value);
         short version = in.readShort();
         if (version < 0 || version > VALUE_VERSION) {
-            throw new IllegalStateException("transaction " + id + " is in the log in version " + version + "; this release reads 0 to " + VALUE_VERSION);
+            throw new IllegalStateException("transaction " + id + " has record version " + version + "; this release reads versions 0 to " + VALUE_VERSION);
         }
         long producerId = in.readLong();
         short epoch = in.readShort();

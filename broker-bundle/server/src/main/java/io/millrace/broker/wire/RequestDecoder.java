@@ -41,7 +41,7 @@ public final class RequestDecoder {
         boolean versionsOfTheFuture = key == ApiKeys.API_VERSIONS.id && !ApiKeys.API_VERSIONS.isVersionSupported(version);
         if (!versionsOfTheFuture && !served.contains(key, version)) {
             String name = ApiKeys.hasId(key) ? ApiKeys.forId(key).name : "unknown";
-            throw new MalformedRequestException("request " + key + " (" + name + ") version " + version + " is not served");
+            throw new MalformedRequestException("request " + key + " (" + name + ") version " + version + " is not supported");
         }
         if (!versionsOfTheFuture) {
             check(frame, key, version);

@@ -138,7 +138,7 @@ sealed interface WireShape {
             for (int i = 0; i < count; i++) {
                 int tag = walk.varint();
                 if (tag <= before) {
-                    throw walk.malformed("tagged field " + tag + " follows " + before + ", they must ascend");
+                    throw walk.malformed("tagged field " + tag + " follows " + before + ", but tags must be in ascending order");
                 }
                 before = tag;
                 int size = walk.varint();

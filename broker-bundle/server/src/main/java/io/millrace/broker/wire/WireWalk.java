@@ -59,7 +59,7 @@ final class WireWalk {
 
     void checkNull(int length, boolean nullable) throws MalformedRequestException {
         if (length != -1 || !nullable) {
-            throw malformed(length == -1 ? "a field is null that may not be" : "a length of " + length);
+            throw malformed(length == -1 ? "a non-nullable field is null" : "invalid length " + length);
         }
     }
 
@@ -73,7 +73,7 @@ final class WireWalk {
     void spend(long memory) throws MalformedRequestException {
         spent += memory;
         if (spent > budget) {
-            throw malformed("it would take more than " + budget + " bytes of memory, out of proportion to its " + bytes.remaining());
+            throw malformed("it would need more than " + budget + " bytes of memory, out of proportion to its size of " + bytes.remaining());
         }
     }
 

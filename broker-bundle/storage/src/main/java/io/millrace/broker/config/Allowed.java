@@ -139,7 +139,7 @@ public sealed interface Allowed {
 
         @Override
         public String expectation() {
-            return "earliest, latest or by_duration: and an ISO 8601 duration such as by_duration:PT1H";
+            return "earliest, latest, or by_duration: with an ISO 8601 duration, such as by_duration:PT1H";
         }
     }
 

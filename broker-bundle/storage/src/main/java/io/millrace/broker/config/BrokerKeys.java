@@ -133,7 +133,7 @@ public final class BrokerKeys {
     public static ConfigKey dynamic(String name) {
         ConfigKey key = get(name);
         if (!isDynamic(name)) {
-            throw new InvalidRequestException(name + " is read-only, set it in millrace.properties and restart");
+            throw new InvalidRequestException(name + " is read-only; set it in millrace.properties and restart");
         }
         return key;
     }

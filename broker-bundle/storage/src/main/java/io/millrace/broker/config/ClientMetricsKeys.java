@@ -20,10 +20,10 @@ public final class ClientMetricsKeys {
     private static final long LONGEST_INTERVAL = 3_600_000;
 
     private static final Map<String, ConfigKey> KEYS = new TreeMap<>(Map.of(
-            "interval.ms", ConfigKey.of("interval.ms", Type.INT, "300000", Allowed.any(), "How often clients send their metrics, in milliseconds"),
-            "match", ConfigKey.of("match", Type.LIST, "", Allowed.any(), "Which clients: a list of PROPERTY=REGEX, with the properties "
+            "interval.ms", ConfigKey.of("interval.ms", Type.INT, "300000", Allowed.any(), "Interval at which clients push their metrics, in milliseconds"),
+            "match", ConfigKey.of("match", Type.LIST, "", Allowed.any(), "Clients that the subscription applies to: a list of PROPERTY=REGEX, with the properties "
                     + String.join(", ", MATCHED.stream().sorted().toList()) + "; all clients if empty"),
-            "metrics", ConfigKey.of("metrics", Type.LIST, "", Allowed.any(), "Prefixes of the metrics' names; * for all, none if empty")));
+            "metrics", ConfigKey.of("metrics", Type.LIST, "", Allowed.any(), "Prefixes of the subscribed metric names; * for all, none if empty")));
 
     private ClientMetricsKeys() {
     }
@@ -56,7 +56,7 @@ public final class ClientMetricsKeys {
         for (String match : ConfigKey.elements(set.getOrDefault("match", ""))) {
             int equals = match.indexOf('=');
             if (equals < 0 || !MATCHED.contains(match.substring(0, equals).strip()) || !isPattern(match.substring(equals + 1).strip())) {
-                throw new InvalidConfigurationException("Illegal client matching pattern: " + match + "; write PROPERTY=REGEX with one of "
+                throw new InvalidConfigurationException("Illegal client matching pattern: " + match + "; use PROPERTY=REGEX with one of "
                         + String.join(", ", MATCHED.stream().sorted().toList()));
             }
         }

@@ -17,8 +17,8 @@ public record ConfigKey(String name, Type type, String defaultValue, Allowed all
 
     /** How a value's text is read. */
     public enum Type {
-        BOOLEAN("true or false"), STRING("text"), INT("a whole number from -2147483648 to 2147483647"), LONG("a whole number"), DOUBLE("a number"),
-        LIST("a list"), PASSWORD("text");
+        BOOLEAN("true or false"), STRING("a string"), INT("an integer from -2147483648 to 2147483647"), LONG("an integer"), DOUBLE("a number"),
+        LIST("a list"), PASSWORD("a string");
 
         private final String expectation;
 

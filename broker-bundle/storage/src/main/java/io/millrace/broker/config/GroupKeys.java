@@ -25,31 +25,31 @@ public final class GroupKeys {
     }
 
     static {
-        interval("consumer.assignment.interval.ms", 1000, 0, 0, 15_000, "How many milliseconds at least lie between two assignments");
-        interval("consumer.heartbeat.interval.ms", 5000, 1, 5000, 15_000, "How often members send a heartbeat, in milliseconds");
-        interval("consumer.session.timeout.ms", 45_000, 1, 45_000, 60_000, "After how many milliseconds without a heartbeat a member is out");
-        key("errors.deadletterqueue.copy.record.enable", Type.BOOLEAN, "false", Allowed.any(), "Whether the dead-letter topic gets the whole record");
-        key("errors.deadletterqueue.topic.name", Type.STRING, "", Allowed.any(), "The topic for records that a share group could not deliver; none if empty");
-        interval("share.assignment.interval.ms", 1000, 0, 0, 15_000, "How many milliseconds at least lie between two assignments");
-        key("share.auto.offset.reset", Type.STRING, "latest", new Allowed.OffsetReset(), "Where a share group begins that has no offsets");
-        interval("share.delivery.count.limit", 5, 2, 2, 10, "How often a record is delivered before it is given up");
-        interval("share.heartbeat.interval.ms", 5000, 1, 5000, 15_000, "How often members send a heartbeat, in milliseconds");
+        interval("consumer.assignment.interval.ms", 1000, 0, 0, 15_000, "Minimum time between two assignments, in milliseconds");
+        interval("consumer.heartbeat.interval.ms", 5000, 1, 5000, 15_000, "Heartbeat interval of members, in milliseconds");
+        interval("consumer.session.timeout.ms", 45_000, 1, 45_000, 60_000, "Time without a heartbeat after which a member is removed, in milliseconds");
+        key("errors.deadletterqueue.copy.record.enable", Type.BOOLEAN, "false", Allowed.any(), "Whether the whole record is copied to the dead-letter topic");
+        key("errors.deadletterqueue.topic.name", Type.STRING, "", Allowed.any(), "Dead-letter topic for records that a share group could not deliver; none if empty");
+        interval("share.assignment.interval.ms", 1000, 0, 0, 15_000, "Minimum time between two assignments, in milliseconds");
+        key("share.auto.offset.reset", Type.STRING, "latest", new Allowed.OffsetReset(), "Where a share group without offsets starts to read");
+        interval("share.delivery.count.limit", 5, 2, 2, 10, "Maximum number of delivery attempts for a record");
+        interval("share.heartbeat.interval.ms", 5000, 1, 5000, 15_000, "Heartbeat interval of members, in milliseconds");
         key("share.isolation.level", Type.STRING, "read_uncommitted", Allowed.oneOf("read_committed", "read_uncommitted"),
                 "Whether a share group sees records of open and aborted transactions");
-        interval("share.partition.max.record.locks", 2000, 100, 100, 4000, "How many records of a partition may be acquired at a time");
-        interval("share.record.lock.duration.ms", 30_000, 1000, 15_000, 60_000, "For how many milliseconds a record is acquired");
-        key("share.renew.acknowledge.enable", Type.BOOLEAN, "true", Allowed.any(), "Whether consumers may renew the time they have for a record");
-        interval("share.session.timeout.ms", 45_000, 1, 45_000, 60_000, "After how many milliseconds without a heartbeat a member is out");
-        interval("streams.assignment.interval.ms", 1000, 0, 0, 15_000, "How many milliseconds at least lie between two assignments");
-        key("streams.assignor.name", Type.STRING, "sticky", Allowed.oneOf("sticky"), "How tasks are assigned");
+        interval("share.partition.max.record.locks", 2000, 100, 100, 4000, "Maximum number of acquired records per partition");
+        interval("share.record.lock.duration.ms", 30_000, 1000, 15_000, 60_000, "Duration of a record's acquisition lock, in milliseconds");
+        key("share.renew.acknowledge.enable", Type.BOOLEAN, "true", Allowed.any(), "Whether consumers may renew a record's acquisition lock");
+        interval("share.session.timeout.ms", 45_000, 1, 45_000, 60_000, "Time without a heartbeat after which a member is removed, in milliseconds");
+        interval("streams.assignment.interval.ms", 1000, 0, 0, 15_000, "Minimum time between two assignments, in milliseconds");
+        key("streams.assignor.name", Type.STRING, "sticky", Allowed.oneOf("sticky"), "Task assignor");
         NODE_KEYS.put("streams.assignor.name", "group.streams.assignors");
-        interval("streams.heartbeat.interval.ms", 5000, 1, 5000, 15_000, "How often members send a heartbeat, in milliseconds");
-        key("streams.initial.rebalance.delay.ms", Type.INT, "3000", Allowed.atLeast(0), "How many milliseconds an empty group waits for more members");
+        interval("streams.heartbeat.interval.ms", 5000, 1, 5000, 15_000, "Heartbeat interval of members, in milliseconds");
+        key("streams.initial.rebalance.delay.ms", Type.INT, "3000", Allowed.atLeast(0), "Time that an empty group waits for more members before its first rebalance, in milliseconds");
         NODE_KEYS.put("streams.initial.rebalance.delay.ms", "group.streams.initial.rebalance.delay.ms");
-        interval("streams.num.standby.replicas", 0, 0, 0, 2, "How many standby replicas every task has");
-        key("streams.rack.aware.assignment.tags", Type.LIST, "", Allowed.any(), "Client tags that standby replicas are spread by");
+        interval("streams.num.standby.replicas", 0, 0, 0, 2, "Number of standby replicas per task");
+        key("streams.rack.aware.assignment.tags", Type.LIST, "", Allowed.any(), "Client tags across which standby replicas are spread");
         NODE_KEYS.put("streams.rack.aware.assignment.tags", "group.streams.rack.aware.assignment.tags");
-        interval("streams.session.timeout.ms", 45_000, 1, 45_000, 60_000, "After how many milliseconds without a heartbeat a member is out");
+        interval("streams.session.timeout.ms", 45_000, 1, 45_000, 60_000, "Time without a heartbeat after which a member is removed, in milliseconds");
     }
 
     private GroupKeys() {
@@ -122,7 +122,7 @@ public final class GroupKeys {
         });
         if (set.getOrDefault("errors.deadletterqueue.topic.name", "").startsWith("__")) {
             throw new InvalidConfigurationException("Invalid value " + set.get("errors.deadletterqueue.topic.name")
-                    + " for configuration errors.deadletterqueue.topic.name: names that begin with __ are internal topics'");
+                    + " for configuration errors.deadletterqueue.topic.name: names that start with __ are reserved for internal topics");
         }
         for (String kind : List.of("consumer", "share", "streams")) {
             long heartbeat = Long.parseLong(value(kind + ".heartbeat.interval.ms", set, node));

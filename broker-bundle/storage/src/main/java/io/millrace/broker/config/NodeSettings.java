@@ -55,10 +55,10 @@ public final class NodeSettings {
         try {
             TopicKeys.checkTogether(settings.topicDefaults);
         } catch (InvalidConfigurationException refused) {
-            throw new IllegalStateException("defaults of topics: " + refused.getMessage());
+            throw new IllegalStateException("topic defaults: " + refused.getMessage());
         }
         if (checked.containsKey(MIN_ISR)) {
-            LOG.warn("{}={} has no effect in a node's own configuration, because all nodes must agree on it; set it on topics, or for the cluster with:"
+            LOG.warn("{}={} has no effect in a node's configuration file, because all nodes must agree on it; set it on topics, or for the cluster with:"
                     + " kafka-configs --alter --entity-type brokers --entity-default --add-config {}={}", MIN_ISR, checked.get(MIN_ISR), MIN_ISR,
                     checked.get(MIN_ISR));
         }
@@ -81,7 +81,7 @@ public final class NodeSettings {
             try {
                 known.put(name, BrokerKeys.get(name).check(value));
             } catch (InvalidConfigurationException refused) {
-                LOG.warn("a dynamic configuration that another release stored is passed over: {}", refused.getMessage());
+                LOG.warn("ignoring a dynamic setting that another release stored: {}", refused.getMessage());
             }
         });
         return known;

@@ -32,84 +32,84 @@ public final class TopicKeys {
 
     static {
         key("cleanup.policy", Type.LIST, "delete", Allowed.someOf("compact", "delete"),
-                "What happens to old data: delete drops segments beyond retention, compact keeps the last record of every key; both may be set,"
-                        + " and with neither everything is kept", "log.cleanup.policy");
-        key("compression.gzip.level", Type.INT, "-1", new Allowed.GzipLevel(), "Level of gzip if compression.type is gzip; -1 is the codec's own",
+                "Retention policy: delete removes segments beyond the retention limits, compact keeps the latest record of each key. Both may be set;"
+                        + " with neither, all records are kept", "log.cleanup.policy");
+        key("compression.gzip.level", Type.INT, "-1", new Allowed.GzipLevel(), "Compression level if compression.type is gzip; -1 for the codec's default",
                 "compression.gzip.level");
-        key("compression.lz4.level", Type.INT, "9", Allowed.between(1, 17), "Level of lz4 if compression.type is lz4", "compression.lz4.level");
+        key("compression.lz4.level", Type.INT, "9", Allowed.between(1, 17), "Compression level if compression.type is lz4", "compression.lz4.level");
         key("compression.type", Type.STRING, "producer", Allowed.oneOf("uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"),
-                "The codec that batches are stored in; producer keeps the one they came in", "compression.type");
-        key("compression.zstd.level", Type.INT, "3", Allowed.between(-131_072, 22), "Level of zstd if compression.type is zstd", "compression.zstd.level");
+                "Compression codec of stored batches; producer keeps the codec that the producer used", "compression.type");
+        key("compression.zstd.level", Type.INT, "3", Allowed.between(-131_072, 22), "Compression level if compression.type is zstd", "compression.zstd.level");
         key("delete.retention.ms", Type.LONG, "86400000", Allowed.atLeast(0),
-                "For how long compaction keeps a deletion mark, so that a consumer that reads from the start sees it", "log.cleaner.delete.retention.ms");
+                "How long compaction retains a tombstone, in milliseconds, so that a consumer that reads from the start sees it", "log.cleaner.delete.retention.ms");
         key("errors.deadletterqueue.group.enable", Type.BOOLEAN, "false", Allowed.any(),
-                "Can only be the default: share groups are not served");
-        key("file.delete.delay.ms", Type.LONG, "60000", Allowed.atLeast(0), "For how long a removed file stays on disk for those who still read it",
+                "Can only be the default: share groups are not supported");
+        key("file.delete.delay.ms", Type.LONG, "60000", Allowed.atLeast(0), "How long a deleted segment stays on disk for reads in progress, in milliseconds",
                 "log.segment.delete.delay.ms");
         key("flush.messages", Type.LONG, FOREVER, Allowed.atLeast(1),
-                "After how many records that are not on stable storage an append waits for it, whatever its acks; acks=all always waits",
+                "Number of unflushed records at which an append waits for an fsync, whatever its acks; acks=all always waits",
                 "log.flush.interval.messages");
         key("flush.ms", Type.LONG, FOREVER, Allowed.atLeast(0),
-                "After how many milliseconds at most appended records are on stable storage; never later than a second",
+                "Maximum time until appended records are flushed to disk, in milliseconds; never more than one second",
                 "log.flush.interval.ms");
-        key("follower.replication.throttled.replicas", Type.LIST, "", new Allowed.Replicas(), "Followers whose replication is throttled");
-        key("index.interval.bytes", Type.INT, "4096", Allowed.atLeast(0), "How many bytes of log lie between two index entries", "log.index.interval.bytes");
+        key("follower.replication.throttled.replicas", Type.LIST, "", new Allowed.Replicas(), "Replicas whose replication is throttled on the follower side");
+        key("index.interval.bytes", Type.INT, "4096", Allowed.atLeast(0), "Bytes of log between two offset index entries", "log.index.interval.bytes");
         KEYS.put(INTERNAL_SEGMENT_BYTES, new ConfigKey(INTERNAL_SEGMENT_BYTES, Type.INT, null, Allowed.atLeast(14),
                 "segment.bytes without its lower bound, for tests", true));
-        key("leader.replication.throttled.replicas", Type.LIST, "", new Allowed.Replicas(), "Leaders whose replication is throttled");
-        key("local.retention.bytes", Type.LONG, "-2", Allowed.atLeast(-2), "Can only be the default: there is no remote storage",
+        key("leader.replication.throttled.replicas", Type.LIST, "", new Allowed.Replicas(), "Replicas whose replication is throttled on the leader side");
+        key("local.retention.bytes", Type.LONG, "-2", Allowed.atLeast(-2), "Can only be the default: tiered storage is not supported",
                 "log.local.retention.bytes");
-        key("local.retention.ms", Type.LONG, "-2", Allowed.atLeast(-2), "Can only be the default: there is no remote storage",
+        key("local.retention.ms", Type.LONG, "-2", Allowed.atLeast(-2), "Can only be the default: tiered storage is not supported",
                 "log.local.retention.ms");
-        key("max.compaction.lag.ms", Type.LONG, FOREVER, Allowed.atLeast(1), "After how many milliseconds a record must have been compacted",
+        key("max.compaction.lag.ms", Type.LONG, FOREVER, Allowed.atLeast(1), "Maximum time that a record stays uncompacted, in milliseconds",
                 "log.cleaner.max.compaction.lag.ms");
         key("max.decompressed.message.bytes", Type.INT, "2147483639", Allowed.between(1, 2_147_483_639),
-                "The largest record of a compressed batch, in bytes after decompression", "max.decompressed.message.bytes");
-        key("max.message.bytes", Type.INT, "1048588", Allowed.atLeast(0), "The largest batch that is accepted, in bytes", "message.max.bytes");
-        key("message.timestamp.after.max.ms", Type.LONG, "3600000", Allowed.atLeast(0), "How far a record's time may be ahead of the node's, with CreateTime",
+                "Maximum size of a record in a compressed batch, in bytes after decompression", "max.decompressed.message.bytes");
+        key("max.message.bytes", Type.INT, "1048588", Allowed.atLeast(0), "Maximum size of a record batch, in bytes", "message.max.bytes");
+        key("message.timestamp.after.max.ms", Type.LONG, "3600000", Allowed.atLeast(0), "How far a record's timestamp may be ahead of the node's clock with CreateTime, in milliseconds",
                 "log.message.timestamp.after.max.ms");
-        key("message.timestamp.before.max.ms", Type.LONG, FOREVER, Allowed.atLeast(0), "How far a record's time may be behind the node's, with CreateTime",
+        key("message.timestamp.before.max.ms", Type.LONG, FOREVER, Allowed.atLeast(0), "How far a record's timestamp may be behind the node's clock with CreateTime, in milliseconds",
                 "log.message.timestamp.before.max.ms");
         key("message.timestamp.type", Type.STRING, "CreateTime", Allowed.oneOf("CreateTime", "LogAppendTime"),
-                "CreateTime keeps the producer's time, LogAppendTime sets the node's", "log.message.timestamp.type");
-        key("min.cleanable.dirty.ratio", Type.DOUBLE, "0.5", new Allowed.Ratio(), "Which share of a log must be uncompacted before it is worth compacting",
+                "CreateTime keeps the producer's timestamp; LogAppendTime uses the node's clock", "log.message.timestamp.type");
+        key("min.cleanable.dirty.ratio", Type.DOUBLE, "0.5", new Allowed.Ratio(), "Minimum share of a log that must be uncompacted (dirty) before it is compacted",
                 "log.cleaner.min.cleanable.ratio");
-        key("min.compaction.lag.ms", Type.LONG, "0", Allowed.atLeast(0), "For how many milliseconds a record is spared by compaction",
+        key("min.compaction.lag.ms", Type.LONG, "0", Allowed.atLeast(0), "Minimum time that a record stays uncompacted, in milliseconds",
                 "log.cleaner.min.compaction.lag.ms");
         key("min.insync.replicas", Type.INT, "1", Allowed.atLeast(1),
-                "How many replicas must have a record before acks=all answers; never more than the partition has", "min.insync.replicas");
+                "Minimum ISR size for a write with acks=all, capped at the replication factor. If it is set neither here nor for the cluster, it is 2 with three or more replicas and 1 otherwise", "min.insync.replicas");
         key("preallocate", Type.BOOLEAN, "false", Allowed.any(), "Can only be false: segments grow as they are written", "log.preallocate");
-        key("remote.copy.lag.bytes", Type.LONG, "-1", Allowed.atLeast(-1), "Can only be the default: there is no remote storage", "log.remote.copy.lag.bytes");
-        key("remote.copy.lag.ms", Type.LONG, "0", Allowed.atLeast(-1), "Can only be the default: there is no remote storage", "log.remote.copy.lag.ms");
-        key("remote.log.copy.disable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: there is no remote storage");
-        key("remote.log.delete.on.disable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: there is no remote storage");
-        key("remote.storage.enable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: there is no remote storage");
-        key("retention.bytes", Type.LONG, "-1", Allowed.any(), "How many bytes a partition keeps, with the policy delete; negative for no limit",
+        key("remote.copy.lag.bytes", Type.LONG, "-1", Allowed.atLeast(-1), "Can only be the default: tiered storage is not supported", "log.remote.copy.lag.bytes");
+        key("remote.copy.lag.ms", Type.LONG, "0", Allowed.atLeast(-1), "Can only be the default: tiered storage is not supported", "log.remote.copy.lag.ms");
+        key("remote.log.copy.disable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: tiered storage is not supported");
+        key("remote.log.delete.on.disable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: tiered storage is not supported");
+        key("remote.storage.enable", Type.BOOLEAN, "false", Allowed.any(), "Can only be the default: tiered storage is not supported");
+        key("retention.bytes", Type.LONG, "-1", Allowed.any(), "Maximum size of a partition with cleanup.policy=delete, in bytes; negative for no limit",
                 "log.retention.bytes");
-        key("retention.ms", Type.LONG, "604800000", Allowed.atLeast(-1), "For how many milliseconds a record is kept, with the policy delete; -1 for ever");
+        key("retention.ms", Type.LONG, "604800000", Allowed.atLeast(-1), "How long records are retained with cleanup.policy=delete, in milliseconds; -1 for no limit");
         FALLBACKS.put("retention.ms",
                 List.of(new Fallback("log.retention.ms", 1), new Fallback("log.retention.minutes", 60_000), new Fallback("log.retention.hours", 3_600_000)));
-        key("segment.bytes", Type.INT, "1073741824", Allowed.atLeast(1_048_576), "The size of a log's files in bytes", "log.segment.bytes");
-        key("segment.index.bytes", Type.INT, "10485760", Allowed.atLeast(4), "The size of a segment's index that makes the log begin a new segment",
+        key("segment.bytes", Type.INT, "1073741824", Allowed.atLeast(1_048_576), "Maximum size of a log segment, in bytes", "log.segment.bytes");
+        key("segment.index.bytes", Type.INT, "10485760", Allowed.atLeast(4), "Index size at which the log rolls a new segment, in bytes",
                 "log.index.size.max.bytes");
-        key("segment.jitter.ms", Type.LONG, "0", Allowed.atLeast(0), "By how much at most segment.ms is shortened, so that not all logs roll at once");
+        key("segment.jitter.ms", Type.LONG, "0", Allowed.atLeast(0), "Maximum jitter subtracted from segment.ms, so that not all logs roll at once");
         FALLBACKS.put("segment.jitter.ms", List.of(new Fallback("log.roll.jitter.ms", 1), new Fallback("log.roll.jitter.hours", 3_600_000)));
-        key("segment.ms", Type.LONG, "604800000", Allowed.atLeast(1), "After how many milliseconds a log begins a new file even if it is not full");
+        key("segment.ms", Type.LONG, "604800000", Allowed.atLeast(1), "Time after which the log rolls a new segment even if the active one is not full, in milliseconds");
         FALLBACKS.put("segment.ms", List.of(new Fallback("log.roll.ms", 1), new Fallback("log.roll.hours", 3_600_000)));
         key("unclean.leader.election.enable", Type.BOOLEAN, "false", Allowed.any(),
-                "Whether a replica that lacks acknowledged records may lead when no other can", "unclean.leader.election.enable");
+                "Whether a replica that may lack acknowledged records can be elected leader when no other can", "unclean.leader.election.enable");
         key("write.caching", Type.BOOLEAN, "false", Allowed.any(),
-                "Whether acks=all answers before the record is on stable storage; faster, and lost when power fails", "log.write.caching");
+                "Whether acks=all is acknowledged before the fsync. This is faster, but a power failure can lose acknowledged records", "log.write.caching");
     }
 
     static {
         for (String name : KEYS.keySet()) {
             if (name.startsWith("remote.") || name.startsWith("local.")) {
-                FIXED.put(name, "there is no remote storage");
+                FIXED.put(name, "tiered storage is not supported");
             }
         }
         FIXED.put("preallocate", "segments grow as they are written");
-        FIXED.put("errors.deadletterqueue.group.enable", "share groups are not served");
+        FIXED.put("errors.deadletterqueue.group.enable", "share groups are not supported");
     }
 
     private TopicKeys() {
@@ -165,8 +165,8 @@ public final class TopicKeys {
         long least = Long.parseLong(values.get("min.compaction.lag.ms"));
         long most = Long.parseLong(values.get("max.compaction.lag.ms"));
         if (least > most) {
-            throw new InvalidConfigurationException("min.compaction.lag.ms (" + least + ") is more than max.compaction.lag.ms (" + most
-                    + "): lower the one or raise the other");
+            throw new InvalidConfigurationException("min.compaction.lag.ms (" + least + ") is greater than max.compaction.lag.ms (" + most
+                    + "); lower the first or raise the second");
         }
         for (Map.Entry<String, String> fixed : FIXED.entrySet()) {
             ConfigKey key = KEYS.get(fixed.getKey());

@@ -92,17 +92,17 @@ final class AbortedTransactions {
     private void replace(Witness log) {
         try {
             List<Entry> replayed = log.replay();
-            LOG.warn("{}: does not say what the log says, it is written anew with {} aborted transactions", file, replayed.size());
+            LOG.warn("{} does not match the log; rebuilding it with {} aborted transactions", file, replayed.size());
             synchronized (writing) {
                 take(replayed);
             }
         } catch (IOException e) {
-            throw new KafkaStorageException(file + " does not say what the log says, and the log cannot be read: " + e.getMessage(), e);
+            throw new KafkaStorageException(file + " does not match the log, and the log cannot be read: " + e.getMessage(), e);
         }
         try {
             flush();
         } catch (IOException e) {
-            LOG.warn("{}: cannot be written anew, what the log says stays in memory: {}", file, e.toString());
+            LOG.warn("{}: cannot write the rebuilt transaction index, keeping it in memory: {}", file, e.toString());
         }
     }
 

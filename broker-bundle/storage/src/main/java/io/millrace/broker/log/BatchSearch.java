@@ -47,7 +47,7 @@ final class BatchSearch {
             return NO_SUCH_BATCH;
         }
         if (end < size) {
-            throw new CorruptRecordException(file.file() + ": there is no batch at byte " + end + ", " + (size - end) + " bytes before the end");
+            throw new CorruptRecordException(file.file() + ": no batch starts at byte " + end + ", " + (size - end) + " bytes before the end");
         }
         return null;
     }

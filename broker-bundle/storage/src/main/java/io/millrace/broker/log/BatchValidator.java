@@ -42,7 +42,7 @@ final class BatchValidator {
     /** @return the records to store: the given ones, or their conversion */
     MemoryRecords validate(MemoryRecords records, Origin origin, LogLimits limits, long now) {
         if (records.sizeInBytes() < HEADER || records.validBytes() != records.sizeInBytes()) {
-            throw new CorruptRecordException(partition + ": " + records.sizeInBytes() + " bytes do not hold whole record batches");
+            throw new CorruptRecordException(partition + ": " + records.sizeInBytes() + " bytes are not a sequence of complete record batches");
         }
         boolean convert = false;
         int batches = 0;
@@ -59,14 +59,14 @@ final class BatchValidator {
             convert |= isConverted(batch, limits);
         }
         if (origin == Origin.CLIENT && idempotent && batches > 1) {
-            throw new InvalidRecordException(partition + ": a request holds " + batches + " batches of an idempotent producer, allowed is 1");
+            throw new InvalidRecordException(partition + ": the request contains " + batches + " batches of an idempotent producer; only 1 is allowed");
         }
         return convert ? convert(records, limits) : records;
     }
 
     private void checkHeader(MutableRecordBatch batch, Origin origin, LogLimits limits) {
         if (batch.magic() != RecordBatch.MAGIC_VALUE_V2) {
-            throw new InvalidRecordException(partition + ": record batches of magic " + batch.magic() + " are not stored; use a client of Kafka 0.11 or later");
+            throw new InvalidRecordException(partition + ": record batches with magic " + batch.magic() + " are not supported; use a client of Kafka 0.11 or later");
         }
         if (batch.sizeInBytes() > limits.maxBatchBytes()) {
             throw new RecordTooLargeException(partition + ": a batch of " + batch.sizeInBytes() + " bytes is larger than max.message.bytes="
@@ -78,19 +78,19 @@ final class BatchValidator {
             throw new InvalidRecordException(partition + ": clients may not write control batches");
         }
         if (batch.baseOffset() != 0 && origin == Origin.CLIENT) {
-            throw new InvalidRecordException(partition + ": a batch begins with offset " + batch.baseOffset() + "; clients begin with 0, the broker gives offsets");
+            throw new InvalidRecordException(partition + ": a batch has base offset " + batch.baseOffset() + "; clients must send 0, because the broker assigns offsets");
         }
         long count = batch.countOrNull();
         if (count <= 0 || batch.lastOffset() - batch.baseOffset() + 1 != count) {
-            throw new InvalidRecordException(partition + ": a batch says that it has " + count + " records with offsets " + batch.baseOffset() + " to "
+            throw new InvalidRecordException(partition + ": a batch declares " + count + " records with offsets " + batch.baseOffset() + " to "
                     + batch.lastOffset());
         }
         if (batch.hasProducerId() && origin == Origin.CLIENT && batch.baseSequence() < 0) {
-            throw new InvalidRecordException(partition + ": producer " + batch.producerId() + " sent a batch without a sequence");
+            throw new InvalidRecordException(partition + ": producer " + batch.producerId() + " sent a batch without a sequence number");
         }
         if (origin == Origin.CLIENT && (batch.producerId() < RecordBatch.NO_PRODUCER_ID || batch.hasProducerId() && batch.producerEpoch() < 0)) {
-            throw new InvalidRecordException(partition + ": a batch comes from producer " + batch.producerId() + " of epoch " + batch.producerEpoch()
-                    + ", which cannot be");
+            throw new InvalidRecordException(partition + ": a batch has producer ID " + batch.producerId() + " with epoch " + batch.producerEpoch()
+                    + ", which is invalid");
         }
         if (batch.isTransactional() && !batch.hasProducerId()) {
             throw new InvalidRecordException(partition + ": a transactional batch has no producer id");
@@ -101,7 +101,7 @@ final class BatchValidator {
         try {
             batch.compressionType();
         } catch (IllegalArgumentException unknown) {
-            throw new UnsupportedCompressionTypeException(partition + ": a batch is packed in a way that is not known: " + unknown.getMessage(), unknown);
+            throw new UnsupportedCompressionTypeException(partition + ": a batch has an unknown compression type: " + unknown.getMessage(), unknown);
         }
     }
 
@@ -129,7 +129,7 @@ final class BatchValidator {
 
     private void checkRecords(MutableRecordBatch batch, LogLimits limits, long now) {
         if (batch.timestampType() == TimestampType.LOG_APPEND_TIME) {
-            throw new InvalidTimestampException(partition + ": a batch comes with timestamps of type LogAppendTime, which are the broker's to set");
+            throw new InvalidTimestampException(partition + ": a batch has timestamp type LogAppendTime, which only the broker may set");
         }
         RecordCheck check = new RecordCheck(partition, limits, now);
         if (batch.isCompressed()) {
@@ -139,7 +139,7 @@ final class BatchValidator {
                     check.next(records.offsetDelta(), records.timestamp(), records.hasKey());
                 }
                 if (!records.isAtEnd()) {
-                    throw new InvalidRecordException(partition + ": a batch says that it has " + batch.countOrNull() + " records and has more");
+                    throw new InvalidRecordException(partition + ": a batch declares " + batch.countOrNull() + " records but has more");
                 }
             }
         } else {
@@ -158,7 +158,7 @@ final class BatchValidator {
         } catch (ApiException refused) {
             throw refused;
         } catch (RuntimeException malformed) {
-            throw new InvalidRecordException(partition + ": a batch does not hold records: " + malformed.getMessage(), malformed);
+            throw new InvalidRecordException(partition + ": a batch has malformed records: " + malformed.getMessage(), malformed);
         }
     }
 

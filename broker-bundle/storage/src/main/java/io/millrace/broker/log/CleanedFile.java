@@ -91,7 +91,7 @@ final class CleanedFile implements CleanedSegment {
         List<Segment> old = cleaned.stream().map(each -> ((CompactedLog.Source) each).segment()).toList();
         Segment next = log.files().segments().after(old.getLast());
         if (next == null) {
-            throw new LogChanged(log.topicPartition() + ": was cut while it was being cleaned");
+            throw new LogChanged(log.topicPartition() + ": the log was truncated during compaction");
         }
         if (nextOffset < next.baseOffset()) {
             append(nothing(nextOffset, next.baseOffset()));
@@ -102,11 +102,11 @@ final class CleanedFile implements CleanedSegment {
         try {
             log.availability().check();
             if (!log.files().folder().equals(swap.folder())) {
-                throw new LogChanged(log.topicPartition() + ": was moved to another log folder while it was being cleaned");
+                throw new LogChanged(log.topicPartition() + ": the log was moved to another log directory during compaction");
             }
             for (Segment segment : old) {
                 if (log.files().segments().holding(segment.baseOffset()) != segment) {
-                    throw new LogChanged(log.topicPartition() + ": a segment was deleted while it was being cleaned");
+                    throw new LogChanged(log.topicPartition() + ": a segment was deleted during compaction");
                 }
                 segment.detach();
             }
@@ -153,7 +153,7 @@ final class CleanedFile implements CleanedSegment {
         } catch (IOException | RuntimeException e) {
             if (swap.isBegun()) {
                 // The next start would finish it, over whatever is cleaned until then.
-                log.availability().fail("could not make a cleaned segment durable", e);
+                log.availability().fail("could not sync a compacted segment", e);
             }
             throw e;
         }
@@ -168,7 +168,7 @@ final class CleanedFile implements CleanedSegment {
             log.files().replace(old, baseOffset, log.files().segments().after(old.getLast()).baseOffset());
         } catch (IOException | RuntimeException e) {
             // Part of it is done; the next start does the rest.
-            log.availability().fail("could not take a cleaned segment", e);
+            log.availability().fail("could not swap in a compacted segment", e);
             throw e;
         }
     }
@@ -204,7 +204,7 @@ final class CleanedFile implements CleanedSegment {
                 swap.discard();
             }
         } catch (IOException e) {
-            LOG.warn("{}: an unfinished cleaned segment stays until the next start: {}", log.topicPartition(), e.toString());
+            LOG.warn("{}: cannot delete an unfinished compacted segment; it stays until the next start: {}", log.topicPartition(), e.toString());
         } finally {
             log.files().renaming().unlock();
         }

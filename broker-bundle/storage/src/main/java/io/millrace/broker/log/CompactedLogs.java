@@ -58,7 +58,7 @@ final class CompactedLogs implements CleanerHost {
         try {
             return checkpoint.read();
         } catch (IOException | RuntimeException unreadable) {
-            LOG.warn("{} cannot be read, so its logs are cleaned from their start: {}", checkpoint.file(), unreadable.toString());
+            LOG.warn("cannot read {}, so its logs are compacted from the start: {}", checkpoint.file(), unreadable.toString());
             return Map.of();
         }
     }

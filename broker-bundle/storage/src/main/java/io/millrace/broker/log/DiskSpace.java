@@ -49,11 +49,11 @@ final class DiskSpace {
         }
         if (usable < kept) {
             if (scarcity == null) {
-                LOG.error("the disk of {} is full: {} of {} MiB are free, {} are kept for the broker itself; records are refused until there is space,"
-                        + " reading goes on", folder, usable / MEBIBYTE, total / MEBIBYTE, kept / MEBIBYTE);
+                LOG.error("the disk of {} is full: {} of {} MiB are free, {} are reserved for the broker; writes are rejected until there is space,"
+                        + " reads continue", folder, usable / MEBIBYTE, total / MEBIBYTE, kept / MEBIBYTE);
             }
             scarcity = new KafkaStorageException("the disk of " + folder + " is full: " + usable / MEBIBYTE + " MiB are free, " + kept / MEBIBYTE
-                    + " are kept for the broker itself (disk.reserve.bytes); records are accepted again as soon as there is space");
+                    + " are reserved for the broker (disk.reserve.bytes); records are accepted again as soon as there is space");
         } else if (scarcity != null) {
             LOG.info("the disk of {} has space again: {} of {} MiB are free; records are accepted", folder, usable / MEBIBYTE, total / MEBIBYTE);
             scarcity = null;
@@ -72,7 +72,7 @@ final class DiskSpace {
     private synchronized void refused(IOException why, long bytes, long usable) {
         Refusal before = refusal;
         if (before == null) {
-            LOG.error("the disk of {} is full: {} bytes did not fit ({}); what does not fit is refused until there is space, reading goes on", folder, bytes,
+            LOG.error("the disk of {} is full: {} bytes did not fit ({}); writes that do not fit are rejected until there is space, reads continue", folder, bytes,
                     why.getMessage());
         }
         refusal = new Refusal("the disk of " + folder + " is full: the last " + bytes + " bytes did not fit (" + why.getMessage()

@@ -43,7 +43,7 @@ final class DoubleLogs {
             SegmentedLog left = kept == first ? second : first;
             logs.put(partition, kept);
             Path aside = left.dir().setAside(left);
-            LOG.warn("{} was in two log folders; {} is used, which ends at offset {}; the other one, which ends at {}, is set aside as {}", partition,
+            LOG.warn("{} was in two log directories; using {}, which ends at offset {}; the other copy ends at {} and was renamed to {}", partition,
                     kept.folder(), kept.endOffset(), left.endOffset(), aside);
         }
         seconds.clear();

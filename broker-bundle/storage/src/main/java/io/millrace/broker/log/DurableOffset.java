@@ -92,7 +92,7 @@ final class DurableOffset {
             listener.then.run();
         } catch (Throwable failed) {
             // Others wait for the thread that makes records durable.
-            LOG.error("an answer cannot be given whose records are durable", failed);
+            LOG.error("cannot complete a response that waited for an fsync", failed);
         }
     }
 

@@ -49,7 +49,7 @@ final class Flushers implements AutoCloseable {
         } catch (OutOfMemoryError noThread) {
             // The system has no more of them now; those that there are do the work, and the next request tries again.
             counted.decrementAndGet();
-            LOG.warn("a {} cannot be started: {}", name, noThread.getMessage());
+            LOG.warn("cannot start a {} thread: {}", name, noThread.getMessage());
         }
     }
 

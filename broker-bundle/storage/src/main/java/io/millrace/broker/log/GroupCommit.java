@@ -136,7 +136,7 @@ final class GroupCommit implements AutoCloseable {
         long began = System.nanoTime();
         while (journal != null && !isCut(log, endOffset)) {
             if (System.nanoTime() - began > PATIENCE_NANOS) {
-                throw new IOException("the journal does not take note of it, its disk is full, slow or broken");
+                throw new IOException("timed out writing the truncation to the journal; the disk is full, slow or broken");
             }
             LockSupport.parkNanos(LOOK_AGAIN_NANOS);
         }
@@ -183,7 +183,7 @@ final class GroupCommit implements AutoCloseable {
         try {
             commit(logs, inRound);
         } catch (RuntimeException | Error failed) {
-            LOG.error("records could not be committed together; partitions' own files are synced", failed);
+            LOG.error("group commit failed; syncing each partition's segment instead", failed);
             logs.forEach(this::sync);
             logs.clear();
             inRound.forEach(reached -> flushers.request(reached.log()));
@@ -223,7 +223,7 @@ final class GroupCommit implements AutoCloseable {
             long nanos = System.nanoTime() - began;
             inRound.forEach(reached -> reached.committed(nanos));
         } catch (IOException e) {
-            LOG.error("{}; partitions' own files are synced from now on", e.getMessage(), e);
+            LOG.error("{}; syncing each partition's segment instead from now on", e.getMessage(), e);
             inRound.forEach(reached -> flushers.request(reached.log()));
             onFailure.accept(e);
         } finally {

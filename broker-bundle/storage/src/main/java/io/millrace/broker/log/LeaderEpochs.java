@@ -37,7 +37,7 @@ final class LeaderEpochs {
             }
             return read;
         } catch (NumberFormatException damaged) {
-            LOG.warn("{} is damaged, epochs before now are unknown: {}", file, damaged.getMessage());
+            LOG.warn("{} is damaged, so earlier leader epochs are unknown: {}", file, damaged.getMessage());
             return new TreeMap<>();
         }
     }

@@ -47,7 +47,7 @@ final class LogAppender {
         }
         MemoryRecords records = validator.validate(given, origin, limits, now);
         if (records.sizeInBytes() > limits.segmentBytes()) {
-            throw new RecordBatchTooLargeException(partition + ": " + records.sizeInBytes() + " bytes are more than segment.bytes=" + limits.segmentBytes());
+            throw new RecordBatchTooLargeException(partition + ": " + records.sizeInBytes() + " bytes exceed segment.bytes=" + limits.segmentBytes());
         }
         for (RecordBatch batch : records.batches()) {
             ProducerState.Batch earlier = producers.admit(batch, origin, verification);
@@ -112,7 +112,7 @@ final class LogAppender {
 
     /** What is appended next would take its offsets again. */
     private KafkaStorageException unnoted(Exception e) {
-        return availability.fail("has a batch that could not be noted", e);
+        return availability.fail("has a batch that could not be added to the log's state", e);
     }
 
     private KafkaStorageException notWritten(IOException e, int bytes) {
@@ -123,6 +123,6 @@ final class LogAppender {
         if (!DiskSpace.isShortage(e)) {
             return availability.fail("cannot be written", e);
         }
-        return new KafkaStorageException(partition + ": nothing was appended, the disk refused it: " + e.getMessage(), e);
+        return new KafkaStorageException(partition + ": nothing was appended, because the disk write failed: " + e.getMessage(), e);
     }
 }

@@ -76,8 +76,8 @@ final class LogDir {
      */
     static LogDir open(Path path, LogDirRegistry registry, LogStoreConfig settings, FlushTimes times) throws IOException {
         Files.createDirectories(path);
-        ProcessLock lock = ProcessLock.take(path.resolve(".lock")).orElseThrow(() -> new IllegalStateException("the log folder " + path
-                + " is used by another Millrace; stop it, or choose another folder with --data or in log.dirs"));
+        ProcessLock lock = ProcessLock.take(path.resolve(".lock")).orElseThrow(() -> new IllegalStateException("log directory " + path
+                + " is used by another Millrace process; stop it, or choose another directory with --data or log.dirs"));
         try {
             registry.admit(path);
             DiskSpace space = new DiskSpace(path, settings.diskReserve());
@@ -216,10 +216,10 @@ final class LogDir {
 
     /** Takes the folder and all of its logs offline, until restart: what is on the disk is unknown. */
     void fail(Exception cause) {
-        KafkaStorageException offline = new KafkaStorageException("the log folder " + path + " is offline until restart: "
+        KafkaStorageException offline = new KafkaStorageException("log directory " + path + " is offline until restart: "
                 + (cause.getMessage() == null ? cause.toString() : cause.getMessage()), cause);
         failure = offline;
-        LOG.error("{}; repair or replace its disk, then restart. The {} partitions there are refused, the others go on", offline.getMessage(), logs.size());
+        LOG.error("{}; repair or replace its disk, then restart. Its {} partitions are offline; the others are not affected", offline.getMessage(), logs.size());
         logs.values().forEach(log -> log.availability().fail(offline));
     }
 
@@ -270,7 +270,7 @@ final class LogDir {
                 files.markClean(closed);
             }
         } catch (IOException e) {
-            LOG.warn("the logs in {} could not be closed in order, they are recovered at the next start: {}", path, e.toString());
+            LOG.warn("the logs in {} could not be closed cleanly and will be recovered at the next start: {}", path, e.toString());
         } finally {
             release();
         }

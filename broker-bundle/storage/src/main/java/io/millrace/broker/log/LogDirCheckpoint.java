@@ -139,10 +139,10 @@ final class LogDirCheckpoint {
     /** The next start reads the log for it. A full disk was told of once. */
     private void notWritten(Path where, Exception e) {
         if (space.isScarce()) {
-            LOG.debug("{}: not written, the disk is full: {}", where, e.toString());
+            LOG.debug("{}: checkpoint not written, the disk is full: {}", where, e.toString());
             return;
         }
-        LOG.warn("{}: what makes the next start quick cannot be written, it is tried again: {}", where, e.toString());
+        LOG.warn("{}: cannot write the checkpoint that shortens the next start, will retry: {}", where, e.toString());
         if (e instanceof IOException disk && !DiskSpace.isShortage(disk)) {
             onFailure.accept(disk);
         }

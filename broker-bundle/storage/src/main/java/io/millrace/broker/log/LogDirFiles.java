@@ -81,7 +81,7 @@ final class LogDirFiles {
             }
             boolean touched = Files.getLastModifiedTime(files.path()).compareTo(closedAt) > 0;
             if (noted.isEndKnown() ? noted.isReplaced(files.log(noted.lastSegment())) : touched) {
-                LOG.info("{}: other files are there than when the node was stopped; the log is read from them", files.path());
+                LOG.info("{}: the files have changed since the node stopped; rescanning the log", files.path());
                 return new Known(Left.REPLACED, 0, files.startOffset(), null, noted.endOffset());
             }
             boolean trusted = noted.isEndKnown() && !touched;
@@ -107,7 +107,7 @@ final class LogDirFiles {
             if (name.endsWith(DELETED)) {
                 removeTree(each);
             } else if (name.endsWith(STRAY)) {
-                LOG.warn("{}: was set aside by an earlier start and is not read", each);
+                LOG.warn("{} was set aside by an earlier start and is ignored", each);
             } else if (name.endsWith(FUTURE) && name.indexOf('.') > 0) {
                 found.arriving.put(partitionOf(name.substring(0, name.lastIndexOf('.'))), each);
             } else if (PARTITION.matcher(name).matches() && new PartitionFolder(each).isPartition()) {
@@ -166,7 +166,7 @@ final class LogDirFiles {
     PartitionFolder make(TopicPartition partition, Uuid topicId) throws IOException {
         PartitionFolder files = new PartitionFolder(path.resolve(partition.toString()));
         if (files.isPartition() && isOfAnother(files, topicId)) {
-            LOG.warn("{} is of a topic that was deleted; it is set aside as {}", files.path(), setAside(files.path(), partition));
+            LOG.warn("{} belongs to a deleted topic; set aside as {}", files.path(), setAside(files.path(), partition));
         }
         Files.createDirectories(files.path());
         files.writeTopicId(topicId);
@@ -177,7 +177,7 @@ final class LogDirFiles {
         try {
             return !files.topicId().equals(topicId);
         } catch (IOException damaged) {
-            LOG.warn("{}; it is taken to be topic {}, whose name it has", damaged.getMessage(), topicId);
+            LOG.warn("{}; assuming topic ID {}, the topic of the same name", damaged.getMessage(), topicId);
             return false;
         }
     }

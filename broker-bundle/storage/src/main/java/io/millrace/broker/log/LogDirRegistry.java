@@ -53,7 +53,7 @@ public final class LogDirRegistry {
             }
             return registry;
         } catch (IOException unreadable) {
-            throw new IllegalStateException("cannot read " + file.toAbsolutePath() + ": " + unreadable + "; give this user the right to read it", unreadable);
+            throw new IllegalStateException("cannot read " + file.toAbsolutePath() + ": " + unreadable + "; give this user permission to read it", unreadable);
         }
     }
 
@@ -80,20 +80,20 @@ public final class LogDirRegistry {
         Path identity = folder.resolve(IDENTITY);
         if (!Files.exists(identity)) {
             if (known.containsValue(folder)) {
-                throw new IOException("it has no " + IDENTITY + " although this node has used it; mount its disk. If the disk was replaced, remove the folder's"
-                        + " line from " + file + ": then its partitions begin anew, empty");
+                throw new IOException("it has no " + IDENTITY + " although this node has used it; mount its disk. If the disk was replaced, remove the directory's"
+                        + " line from " + file + "; its partitions then start empty");
             }
             DurableFile.replace(identity, "version=1\ncluster.id=" + clusterId + "\nnode.id=" + nodeId + "\n" + DIRECTORY + "=" + Uuid.randomUuid() + "\n");
         }
         Properties found = new Properties();
         found.load(new StringReader(Files.readString(identity)));
         if (!clusterId.equals(found.getProperty("cluster.id")) || !Integer.toString(nodeId).equals(found.getProperty("node.id"))) {
-            throw new IllegalStateException("log folder " + folder + " belongs to node " + found.getProperty("node.id") + " of cluster "
-                    + found.getProperty("cluster.id") + ", this is node " + nodeId + " of cluster " + clusterId + "; choose another folder in log.dirs");
+            throw new IllegalStateException("log directory " + folder + " belongs to node " + found.getProperty("node.id") + " of cluster "
+                    + found.getProperty("cluster.id") + ", but this is node " + nodeId + " of cluster " + clusterId + "; choose another directory in log.dirs");
         }
         String id = found.getProperty(DIRECTORY);
         if (id == null) {
-            throw new IOException(identity + " lacks " + DIRECTORY + "; restore it from a copy");
+            throw new IOException(identity + " lacks " + DIRECTORY + "; restore it from a backup");
         }
         known.put(id, folder);
     }
@@ -120,7 +120,7 @@ public final class LogDirRegistry {
             DurableFile.replace(file, lines.toString());
         }
         for (Path folder : missing) {
-            LOG.error("{} has been a log folder of this node and is not in log.dirs any more; its partitions are offline. Put it back, or, to give its"
+            LOG.error("{} was a log directory of this node but is no longer in log.dirs, so its partitions are offline; add it back or, to give its"
                     + " partitions up, remove its line from {}", folder, file);
         }
         return missing;

@@ -44,7 +44,7 @@ final class LogDirSet implements AutoCloseable {
             return LogDir.open(folder, where.registry(), settings, times);
         } catch (IOException e) {
             if (where.folders().size() == 1) {
-                throw new IllegalStateException("cannot write to the data folder " + folder + " (" + e + "); make it writable, or choose another with --data", e);
+                throw new IllegalStateException("cannot write to the data directory " + folder + " (" + e + "); make it writable, or choose another with --data", e);
             }
             return LogDir.failed(folder, e);
         }
@@ -76,8 +76,8 @@ final class LogDirSet implements AutoCloseable {
         List<LogTrouble> troubles = new ArrayList<>();
         dirs.forEach(dir -> dir.trouble().ifPresent(troubles::add));
         for (Path folder : missing) {
-            troubles.add(new LogTrouble(LogDir.KIND, folder.toString(), true, "has been a log folder and is not in log.dirs any more, its partitions are offline;"
-                    + " put it back and restart"));
+            troubles.add(new LogTrouble(LogDir.KIND, folder.toString(), true, "was a log directory but is no longer in log.dirs, so its partitions are offline;"
+                    + " add it back and restart"));
         }
         return troubles;
     }

@@ -93,7 +93,7 @@ final class LogFiles {
                 offsets.startAt(offset);
             }
         } catch (IOException e) {
-            throw new KafkaStorageException(partition + ": the new start offset cannot be stored: " + e.getMessage(), e);
+            throw new KafkaStorageException(partition + ": cannot store the new log start offset: " + e.getMessage(), e);
         } finally {
             locks.appending().unlock();
         }
@@ -136,7 +136,7 @@ final class LogFiles {
         try {
             flush.announceCut(offset);
         } catch (IOException e) {
-            throw new KafkaStorageException(partition + ": cannot be cut to offset " + offset + " now: " + e.getMessage(), e);
+            throw new KafkaStorageException(partition + ": cannot truncate to offset " + offset + " now: " + e.getMessage(), e);
         }
     }
 
@@ -151,7 +151,7 @@ final class LogFiles {
             try {
                 return cut.call();
             } catch (Exception e) {
-                throw availability.fail("could not be cut to offset " + offset, e);
+                throw availability.fail("could not be truncated to offset " + offset, e);
             }
         } finally {
             locks.appending().unlock();

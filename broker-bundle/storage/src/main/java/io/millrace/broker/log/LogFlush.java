@@ -182,7 +182,7 @@ final class LogFlush implements Journaled {
                 await(end);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new KafkaStorageException(partition + ": the node stops, records are in the log that may not be on disk", e);
+                throw new KafkaStorageException(partition + ": the node is shutting down; the appended records may not be on disk", e);
             }
         } else if (limit.flushMs() < Long.MAX_VALUE) {
             place.dir().groupCommit().requestIn(this, limit.flushMs());
@@ -208,8 +208,8 @@ final class LogFlush implements Journaled {
     }
 
     private NotLeaderOrFollowerException cutOff(long offset) {
-        return new NotLeaderOrFollowerException(partition + ": what was before offset " + offset
-                + " is not in the log any more, since this node follows another leader");
+        return new NotLeaderOrFollowerException(partition + ": the records before offset " + offset
+                + " were truncated, because this node now follows another leader");
     }
 
     /** Likewise, for who does not wait itself, see {@link PartitionLog#whenDurable}. */
@@ -422,10 +422,10 @@ final class LogFlush implements Journaled {
                 appending.unlock();
             }
         } catch (IOException | RuntimeException e) {
-            availability.fail("cannot be made durable", e);
+            availability.fail("cannot be synced to disk", e);
         } catch (Error e) {
             // Whoever waits is told.
-            availability.fail("cannot be made durable", new IOException(e));
+            availability.fail("cannot be synced to disk", new IOException(e));
             throw e;
         } finally {
             flushing.unlock();

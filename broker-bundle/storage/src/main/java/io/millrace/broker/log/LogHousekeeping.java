@@ -44,7 +44,7 @@ final class LogHousekeeping {
                 task.run();
             } catch (Throwable e) {
                 // Errors, too: one is thrown where the disk does not give the bytes of a mapped index.
-                LOG.error("{}: log housekeeping failed, it is tried again", folder, e);
+                LOG.error("{}: log housekeeping failed, will retry", folder, e);
             }
         };
     }

@@ -77,7 +77,7 @@ final class LogLoader {
             lowerHighWatermarks(dir);
         }
         if (dirs.stream().noneMatch(LogDir::isOnline)) {
-            throw new IOException("none of the log folders works");
+            throw new IOException("all log directories are offline");
         }
     }
 
@@ -116,7 +116,7 @@ final class LogLoader {
         try {
             topicId = files.topicId();
         } catch (IOException damaged) {
-            LOG.error("{}; if there is a topic of that name, the log is taken to be its", damaged.getMessage());
+            LOG.error("{}; the log is assigned to the topic of that name, if one exists", damaged.getMessage());
             unknown.add(dir);
             return;
         }

@@ -66,7 +66,7 @@ final class LogMove {
             Files.createDirectories(copy.path());
             int rounds = 0;
             while (copySegments(copy, rate) > LITTLE && ++rounds < MOST_ROUNDS) {
-                LOG.debug("{}: {} bytes are at {}", log.topicPartition(), copiedBytes, to.path());
+                LOG.debug("{}: copied {} bytes to {}", log.topicPartition(), copiedBytes, to.path());
             }
             log.checkpoint().write();
             // The log may have been there before, and have been cut since.
@@ -209,11 +209,11 @@ final class LogMove {
         if (!to.isOnline()) {
             log.availability().fail(to.offline());
         }
-        LOG.info("{} is in {} now, it was in {}", log.topicPartition(), to.path(), from.path());
+        LOG.info("{} moved to {} from {}", log.topicPartition(), to.path(), from.path());
         try {
             from.delete(old.path(), log.topicPartition(), log.limits().fileDeleteDelayMs(), () -> { });
         } catch (IOException e) {
-            LOG.warn("{} cannot be removed, the next start sees to it: {}", old.path(), e.toString());
+            LOG.warn("cannot remove {}, will retry at the next start: {}", old.path(), e.toString());
             from.suspect(e);
         }
     }

@@ -57,7 +57,7 @@ final class LogMoves {
     void resume(SegmentedLog log, LogLoader.Arriving arriving) {
         Path copy = arriving.copy();
         if (log == null || !log.isOnline()) {
-            LOG.warn("{}: is unfinished, and its original is in no log folder that works; it is not used", copy);
+            LOG.warn("{} is an unfinished copy whose original is in no online log directory; it is ignored", copy);
             return;
         }
         try {
@@ -65,7 +65,7 @@ final class LogMoves {
         } catch (IOException e) {
             LOG.warn("{} cannot be removed: {}", copy, e.toString());
         }
-        LOG.info("{} was on its way to {}; that begins anew", arriving.partition(), arriving.to().path());
+        LOG.info("{}: restarting the interrupted move to {}", arriving.partition(), arriving.to().path());
         begin(log, arriving.to());
     }
 
@@ -73,9 +73,9 @@ final class LogMoves {
         try {
             move.run();
         } catch (CancellationException calledOff) {
-            LOG.info("{} stays in {}: its move to {} was called off", move.log().topicPartition(), move.log().dir().path(), move.to().path());
+            LOG.info("{} stays in {}: its move to {} was cancelled", move.log().topicPartition(), move.log().dir().path(), move.to().path());
         } catch (IOException | RuntimeException e) {
-            LOG.error("{} stays in {}, it cannot be moved to {}", move.log().topicPartition(), move.log().dir().path(), move.to().path(), e);
+            LOG.error("{} stays in {}: cannot move it to {}", move.log().topicPartition(), move.log().dir().path(), move.to().path(), e);
             move.log().dir().suspect(e);
             move.to().suspect(e);
         } finally {
@@ -111,7 +111,7 @@ final class LogMoves {
             running.shutdown();
             try {
                 if (!running.awaitTermination(10, TimeUnit.SECONDS)) {
-                    LOG.warn("a log is still being moved");
+                    LOG.warn("a move between log directories is still running");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

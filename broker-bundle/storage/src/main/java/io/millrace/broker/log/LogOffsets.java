@@ -130,7 +130,7 @@ final class LogOffsets {
                 listener.run();
             } catch (Throwable failed) {
                 // Others wait to be told, too, and for the thread that makes records durable.
-                LOG.error("a reader cannot be told that a log has moved", failed);
+                LOG.error("cannot notify a reader of new log offsets", failed);
             }
         }
     }

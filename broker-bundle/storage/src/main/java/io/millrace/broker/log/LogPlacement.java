@@ -52,6 +52,6 @@ final class LogPlacement {
     LogDir best(Map<LogDir, ? extends Collection<TopicPartition>> planned) {
         return dirs.online().stream().min(Comparator.<LogDir, Boolean>comparing(this::isCordoned).thenComparing(dir -> dir.space().isScarce())
                 .thenComparing(dir -> dir.count() + moves.arrivingAt(dir) + (planned.containsKey(dir) ? planned.get(dir).size() : 0)))
-                .orElseThrow(() -> new KafkaStorageException("all log folders are offline: " + dirs));
+                .orElseThrow(() -> new KafkaStorageException("all log directories are offline: " + dirs));
     }
 }

@@ -39,7 +39,7 @@ final class LogReader {
         long end = offsets.end();
         long start = offsets.start();
         if (offset < start || offset > end) {
-            throw new OffsetOutOfRangeException(partition + ": offset " + offset + " is outside of " + start + " to " + end);
+            throw new OffsetOutOfRangeException(partition + ": offset " + offset + " is outside the range " + start + " to " + end);
         }
         return offset < Math.min(maxOffset, end) ? segments.read(offset, maxBytes, maxOffset, minOneBatch) : MemoryRecords.EMPTY;
     }
@@ -76,7 +76,7 @@ final class LogReader {
         } catch (KafkaStorageException ofDisk) {
             throw ofDisk;
         } catch (KafkaException | IllegalArgumentException damaged) {
-            throw new CorruptRecordException(partition + ": the log is damaged where a time is looked for: " + damaged.getMessage(), damaged);
+            throw new CorruptRecordException(partition + ": timestamp lookup hit a damaged part of the log: " + damaged.getMessage(), damaged);
         }
     }
 }

@@ -122,7 +122,7 @@ final class LogRecovery {
         }
         if (!segments.isEmpty() && segments.active().endOffset() < known.recoveryPoint()) {
             lost.areGone();
-            LOG.error("{} ends at offset {}, but up to {} it was on stable storage: the disk lost it, or a file was removed", folder.path(),
+            LOG.error("{} ends at offset {}, but was on stable storage up to {}: the disk lost data, or a file was removed", folder.path(),
                     segments.active().endOffset(), known.recoveryPoint());
         }
     }
@@ -174,12 +174,12 @@ final class LogRecovery {
             }
         } catch (KafkaException | IllegalArgumentException e) {
             ReadFailure.throwUnlessDamage(segment.logFile(), e);
-            wrong = "a batch is not whole: " + e.getMessage();
+            wrong = "a batch is incomplete: " + e.getMessage();
         }
         boolean endsBehindGap = unconfirmed != null && behindGap && nextBase == Long.MAX_VALUE && !folder.hasGaps();
         if (endsBehindGap && known.left() == Left.CRASHED && unconfirmed.nextOffset() > known.trustedUntil()) {
             // A log has no gaps where it is written to, unless it followed another one.
-            wrong = "the last batch has offsets from " + unconfirmed.baseOffset() + " on, which are not the next ones";
+            wrong = "the last batch has base offset " + unconfirmed.baseOffset() + ", which does not follow the previous batch";
         } else if (unconfirmed != null) {
             if (endsBehindGap) {
                 // Somebody has put it here. After a crash it is the same log.
@@ -199,9 +199,9 @@ final class LogRecovery {
             // Not a write that was cut off: somebody may have no other copy.
             Path aside = segment.logFile().resolveSibling(segment.logFile().getFileName() + ".damaged");
             Files.copy(segment.logFile(), aside, StandardCopyOption.REPLACE_EXISTING);
-            LOG.warn("{}: kept as it was, as {}", segment.logFile(), aside.getFileName());
+            LOG.warn("{}: the original is kept as {}", segment.logFile(), aside.getFileName());
         }
-        LOG.warn("{}: {}; truncated from {} to {} bytes; offsets from {} on are gone, unless the journal has them", folder.log(segment.baseOffset()),
+        LOG.warn("{}: {}; truncated from {} to {} bytes; offsets from {} on are lost unless the journal has them", folder.log(segment.baseOffset()),
                 wrong == null ? "the last batch is torn" : wrong, segment.fileBytes(), whole, segment.endOffset());
         segment.truncateTo(whole);
         return Found.CUT;
@@ -211,7 +211,7 @@ final class LogRecovery {
         for (long base : later) {
             Path file = folder.log(base);
             Path aside = file.resolveSibling(file.getFileName() + ".unreachable");
-            LOG.warn("{}: set aside as {}, since {} before it was cut", file, aside.getFileName(), folder.log(segment.baseOffset()).getFileName());
+            LOG.warn("{}: set aside as {}, because the preceding segment {} was truncated", file, aside.getFileName(), folder.log(segment.baseOffset()).getFileName());
             Files.move(file, aside);
             // A segment of that name may be begun again.
             dropIndexes(base);

@@ -54,7 +54,7 @@ final class LogReplay {
             }
         } catch (RuntimeException damaged) {
             ReadFailure.throwUnlessDamage(segment.logFile(), damaged);
-            LOG.error("{} is damaged, which producers wrote to the rest of it is not known: {}", segment.path(".log"), damaged.getMessage());
+            LOG.error("{} is damaged, so the producer state in the rest of it is unknown: {}", segment.path(".log"), damaged.getMessage());
         }
     }
 

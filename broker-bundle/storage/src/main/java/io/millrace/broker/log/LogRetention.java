@@ -26,7 +26,7 @@ final class LogRetention {
             try {
                 apply(log);
             } catch (IOException | RuntimeException e) {
-                LOG.error("{}: retention failed, it is tried again", log.folder(), e);
+                LOG.error("{}: retention failed, will retry", log.folder(), e);
                 dir.suspect(e);
             }
         }
@@ -38,7 +38,7 @@ final class LogRetention {
         if (gone.isEmpty()) {
             return;
         }
-        LOG.info("{}: {} segments are beyond retention, the log starts at {}", log.topicPartition(), gone.size(), log.startOffset());
+        LOG.info("{}: deleted {} segments beyond retention; the log start offset is {}", log.topicPartition(), gone.size(), log.startOffset());
         log.deleteLater(() -> {
             for (Segment segment : gone) {
                 log.files().delete(segment);

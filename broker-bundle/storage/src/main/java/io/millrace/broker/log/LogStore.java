@@ -102,7 +102,7 @@ public final class LogStore implements AutoCloseable {
         long began = System.nanoTime();
         loader.load();
         if (loader.found() > 0) {
-            LOG.info("{}: {} logs {} in {} ms", dirs, logs.size(), loader.isClean() ? "opened" : "recovered after an unclean stop",
+            LOG.info("{}: {} logs {} in {} ms", dirs, logs.size(), loader.isClean() ? "opened" : "recovered after an unclean shutdown",
                     (System.nanoTime() - began) / 1_000_000);
         }
         closedInOrder = loader.isClean();
@@ -201,7 +201,7 @@ public final class LogStore implements AutoCloseable {
             } else {
                 dir.suspect(e);
             }
-            throw new KafkaStorageException("a log of " + partitions.getFirst().topic() + " cannot be made in " + dir.path() + ": " + e.getMessage(), e);
+            throw new KafkaStorageException("cannot create a log of " + partitions.getFirst().topic() + " in " + dir.path() + ": " + e.getMessage(), e);
         } catch (RuntimeException e) {
             giveUp(dir, made);
             throw e;
@@ -262,7 +262,7 @@ public final class LogStore implements AutoCloseable {
                 dir.delete(log.folder(), partition, log.limits().fileDeleteDelayMs(), log::abandon);
             }
         } catch (IOException e) {
-            LOG.error("{} cannot be removed, the next start sees to it: {}", log.folder(), e.toString());
+            LOG.error("cannot remove {}, will retry at the next start: {}", log.folder(), e.toString());
             dir.suspect(e);
         }
     }
@@ -282,14 +282,14 @@ public final class LogStore implements AutoCloseable {
      * @throws ReplicaNotAvailableException if there is no such partition; it will be made there when it is created
      */
     public synchronized void move(TopicPartition partition, Path folder) {
-        LogDir to = dirs.of(folder).orElseThrow(() -> new LogDirNotFoundException(folder + " is none of the log folders, which are " + dirs));
+        LogDir to = dirs.of(folder).orElseThrow(() -> new LogDirNotFoundException(folder + " is not one of the log directories " + dirs));
         if (!to.isOnline()) {
-            throw new KafkaStorageException("the log folder " + folder + " is offline");
+            throw new KafkaStorageException("log directory " + folder + " is offline");
         }
         SegmentedLog log = logs.get(partition);
         if (log == null) {
             placement.prefer(partition, to);
-            throw new ReplicaNotAvailableException("there is no partition " + partition + "; when it is created, that will be in " + folder);
+            throw new ReplicaNotAvailableException("partition " + partition + " does not exist; when it is created, it will be placed in " + folder);
         }
         if (!log.isOnline()) {
             throw new KafkaStorageException("the log " + log.folder() + " is offline");

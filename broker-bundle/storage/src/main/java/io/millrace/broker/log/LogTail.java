@@ -133,7 +133,7 @@ final class LogTail {
             return active;
         }
         if (!active.isAppendable()) {
-            LOG.error("{}: damaged at the end since it was closed, a new segment is begun at offset {}", active.path(".log"), offsets.end());
+            LOG.error("{}: its end was damaged after it was closed; rolling a new segment at offset {}", active.path(".log"), offsets.end());
             return roll();
         }
         boolean full = (long) filled + bytes > limit.segmentBytes() || nextOffset - active.baseOffset() > Integer.MAX_VALUE

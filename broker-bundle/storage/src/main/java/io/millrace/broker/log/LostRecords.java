@@ -111,7 +111,7 @@ final class LostRecords {
         }
         boolean any = target.endOffset() > before;
         if (any) {
-            LOG.warn("{}: offsets {} to {} were in the journal only, and are in the log again", folder, before, target.endOffset() - 1);
+            LOG.warn("{}: restored offsets {} to {} from the journal", folder, before, target.endOffset() - 1);
         }
         return any;
     }
@@ -128,7 +128,7 @@ final class LostRecords {
                 if (batch.baseOffset() >= target.endOffset() && batch.nextOffset() <= Math.min(until, stretch.endOffset())) {
                     batch.ensureValid();
                     if (batch.partitionLeaderEpoch() < target.leaderEpoch()) {
-                        LOG.warn("{}: offsets from {} on of epoch {} stay away, the log is in epoch {}", folder, batch.baseOffset(),
+                        LOG.warn("{}: not restoring offsets from {} on from the journal: they have leader epoch {}, but the log is at epoch {}", folder, batch.baseOffset(),
                                 batch.partitionLeaderEpoch(), target.leaderEpoch());
                         return;
                     }
@@ -143,7 +143,7 @@ final class LostRecords {
             }
         } catch (CorruptRecordException damaged) {
             areGone();
-            LOG.error("{}: offsets {} to {} are not in the log, and damaged in {} at byte {}: {}", folder, target.endOffset(), stretch.endOffset() - 1,
+            LOG.error("{}: offsets {} to {} are missing from the log and damaged in {} at byte {}: {}", folder, target.endOffset(), stretch.endOffset() - 1,
                     stretch.file(), stretch.position(), damaged.getMessage());
         }
     }

@@ -102,7 +102,7 @@ final class MarkersInLog implements AbortedTransactions.Witness {
                     }
                 }
             } catch (RuntimeException damaged) {
-                LOG.error("{} is damaged, which transactions were aborted in the rest of it is not known: {}", each.path(".log"), damaged.getMessage());
+                LOG.error("{} is damaged, so the aborted transactions in the rest of it are unknown: {}", each.path(".log"), damaged.getMessage());
             }
         }
         return List.copyOf(found);

@@ -18,7 +18,7 @@ final class NativeLz4 {
         try {
             LZ4Factory.nativeInstance();
         } catch (LinkageError | RuntimeException refused) {
-            LOG.info("lz4 is unpacked without its native library: {}", refused.toString());
+            LOG.info("decompressing lz4 without its native library: {}", refused.toString());
         }
     }
 

@@ -26,7 +26,7 @@ final class OfflineLog implements PartitionLog {
     }
 
     private KafkaStorageException offline() {
-        return new KafkaStorageException(partition + " is offline: it is in none of the log folders that work; repair the one that is missing, then restart");
+        return new KafkaStorageException(partition + " is offline: it is in none of the online log directories; repair the missing directory, then restart");
     }
 
     @Override

@@ -70,7 +70,7 @@ record PartitionFolder(Path path) {
         } catch (NumberFormatException damaged) {
             LOGGER.debug("{}: {}", file, damaged.getMessage());
         }
-        LOGGER.warn("{} is damaged and is not believed: records that were deleted from the start of the log may be there again", file);
+        LOGGER.warn("{} is damaged and is ignored; records that were deleted from the start of the log may reappear", file);
         return 0;
     }
 
@@ -179,7 +179,7 @@ record PartitionFolder(Path path) {
             try {
                 offsets.add(Long.parseLong(digits));
             } catch (NumberFormatException tooLarge) {
-                LOGGER.warn("{}: is not read, no offset is that large", name);
+                LOGGER.warn("{} is ignored: its base offset is too large", name);
             }
         }
     }

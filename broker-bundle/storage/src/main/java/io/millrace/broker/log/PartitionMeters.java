@@ -18,7 +18,7 @@ public final class PartitionMeters {
         gauge("kafka_log_log_logendoffset", "kafka.log:type=Log,name=LogEndOffset", "Offset of the next record.", PartitionLog::endOffset);
         gauge("kafka_log_log_numlogsegments", "kafka.log:type=Log,name=NumLogSegments", "Segments.", PartitionLog::segments);
         gauge("kafka_cluster_partition_laststableoffsetlag", "kafka.cluster:type=Partition,name=LastStableOffsetLag",
-                "Records from the first open transaction on, which consumers that read committed records do not get yet.",
+                "Records between the last stable offset and the high watermark, which read_committed consumers cannot read yet.",
                 log -> log.highWatermark() - log.lastStableOffset());
     }
 

@@ -57,7 +57,7 @@ final class ProducerState {
     /** Refuses a batch of a fenced epoch. */
     void checkEpoch(TopicPartition partition, short batchEpoch) {
         if (batchEpoch < epoch) {
-            throw new InvalidProducerEpochException("producer " + producerId + " of epoch " + batchEpoch + " was fenced on " + partition
+            throw new InvalidProducerEpochException("producer " + producerId + " with epoch " + batchEpoch + " was fenced on " + partition
                     + " by epoch " + epoch);
         }
     }
@@ -66,7 +66,7 @@ final class ProducerState {
     void checkSequence(TopicPartition partition, short batchEpoch, int firstSequence) {
         if (batchEpoch > epoch) {
             if (firstSequence != 0) {
-                throw new OutOfOrderSequenceException("producer " + producerId + " begins epoch " + batchEpoch + " on " + partition
+                throw new OutOfOrderSequenceException("producer " + producerId + " starts epoch " + batchEpoch + " on " + partition
                         + " with sequence " + firstSequence + ", expected 0");
             }
         } else if (firstSequence != next(lastSequence())) {

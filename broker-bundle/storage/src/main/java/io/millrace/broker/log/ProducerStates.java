@@ -80,8 +80,8 @@ final class ProducerStates {
             }
         } else if (verification != null && !verification.allowsFirst(batch.baseSequence())) {
             // Without one its state may have expired or been deleted with the log: a sequence other than 0 is believed (KIP-360).
-            throw new OutOfOrderSequenceException("producer " + batch.producerId() + " begins on " + partition + " with sequence " + batch.baseSequence()
-                    + ", expected one before it");
+            throw new OutOfOrderSequenceException("producer " + batch.producerId() + " starts on " + partition + " with sequence " + batch.baseSequence()
+                    + ", expected a lower one");
         }
         return null;
     }
@@ -99,7 +99,7 @@ final class ProducerStates {
         }
         if (coordinatorEpoch < producer.coordinatorEpoch()) {
             throw new TransactionCoordinatorFencedException("marker of producer " + batch.producerId() + " on " + partition
-                    + " is of coordinator epoch " + coordinatorEpoch + ", which was fenced by " + producer.coordinatorEpoch());
+                    + " has coordinator epoch " + coordinatorEpoch + ", which was fenced by " + producer.coordinatorEpoch());
         }
         return null;
     }

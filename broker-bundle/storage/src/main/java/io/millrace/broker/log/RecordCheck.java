@@ -40,13 +40,13 @@ final class RecordCheck {
         String wrong = null;
         if (timestamp < 0 && timestamp != RecordBatch.NO_TIMESTAMP) {
             untimely = true;
-            wrong = "timestamp " + timestamp + " is before 1970, which Kafka's format has no place for";
+            wrong = "timestamp " + timestamp + " is before 1970, which Kafka's record format does not support";
         } else if ((timestamp < earliest || timestamp > latest) && timestamp != RecordBatch.NO_TIMESTAMP) {
             untimely = true;
             wrong = "timestamp " + timestamp + " is too far from the broker's time " + now
                     + "; see message.timestamp.before.max.ms and message.timestamp.after.max.ms";
         } else if (limits.compacted() && !hasKey) {
-            wrong = "a compacted topic takes no record without a key";
+            wrong = "a compacted topic requires a key in every record";
         }
         if (wrong != null) {
             refused++;
@@ -66,10 +66,10 @@ final class RecordCheck {
     /** @throws RefusedRecordsException if there were any that must not be stored */
     void end(int expected) {
         if (seen != expected) {
-            throw new InvalidRecordException(partition + ": a batch says that it has " + expected + " records and has " + seen);
+            throw new InvalidRecordException(partition + ": a batch declares " + expected + " records but has " + seen);
         }
         if (refused > 0) {
-            String message = partition + ": " + refused + " of " + seen + " records were refused, the first: " + told.getFirst().message();
+            String message = partition + ": " + refused + " of " + seen + " records were rejected; the first: " + told.getFirst().message();
             throw new RefusedRecordsException(untimely ? new InvalidTimestampException(message) : new InvalidRecordException(message), told);
         }
     }

@@ -107,7 +107,7 @@ final class Segment {
             }
         } catch (KafkaException | IllegalArgumentException damaged) {
             ReadFailure.throwUnlessDamage(segment.logFile(), damaged);
-            LOG.error("{} is damaged behind offset {} and is cut there: {}", segment.logFile(), segment.endOffset() - 1, damaged.getMessage());
+            LOG.error("{} is damaged after offset {} and is truncated there: {}", segment.logFile(), segment.endOffset() - 1, damaged.getMessage());
         }
         segment.file.suspectAs(longer.file);
         segment.truncateTo(segment.bytes());

@@ -217,7 +217,7 @@ final class SegmentFile {
         int sound = suspicious.check(open, position, position + size);
         if (sound == position) {
             throw new CorruptRecordException(log + ": the batch at byte " + position + " is damaged; its records are lost on this node,"
-                    + " consumers must continue behind them");
+                    + " consumers must seek past them");
         }
         if (suspicious.isDone(bytes())) {
             unverified = null;
@@ -257,7 +257,7 @@ final class SegmentFile {
                 Files.move(log, deleted, StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (NoSuchFileException gone) {
-            LOG.warn("{}: somebody has removed it", log);
+            LOG.warn("{} was deleted by another process", log);
         }
         log = deleted;
     }

@@ -181,7 +181,7 @@ final class SegmentIndex {
         try {
             StoredIndex stored = StoredIndex.open(file.path(".index"), file.path(".timeindex"), Math.max(1, file.bytes()));
             if (stored == null) {
-                LOG.info("{}: its index files are missing or damaged, they are rebuilt", file);
+                LOG.info("{}: its index files are missing or damaged; rebuilding them", file);
                 return rebuild();
             }
             index = stored;
@@ -262,7 +262,7 @@ final class SegmentIndex {
             }
         }
         if (found == BatchSearch.NO_SUCH_BATCH) {
-            LOG.warn("{}: its index is wrong at offset {}, byte {}; it is rebuilt", file, offset, from);
+            LOG.warn("{}: its index is wrong at offset {}, byte {}; rebuilding it", file, offset, from);
             rebuild();
             found = BatchSearch.holding(open, offset, positionBefore(offset), BatchSearch.ANY, baseOffset);
         }
@@ -277,7 +277,7 @@ final class SegmentIndex {
         // An indexed batch begins there, so all before it is whole: that much is returned even if this batch is the one that does not fit.
         int end = entry < 0 ? first : Math.max(first, known.position(entry));
         if (end > first && !beginsBatch(end, known.offset(entry))) {
-            LOG.warn("{}: its index is wrong at byte {}; it is rebuilt", file, end);
+            LOG.warn("{}: its index is wrong at byte {}; rebuilding it", file, end);
             rebuild();
             end = first;
         }

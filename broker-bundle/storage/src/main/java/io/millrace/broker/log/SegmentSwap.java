@@ -133,7 +133,7 @@ final class SegmentSwap {
             }
         }
         swap.complete();
-        LOG.info("{}: finished what the cleaner had begun; it holds offsets up to {}", folder.log(base), end - 1);
+        LOG.info("{}: completed an interrupted segment swap of the log cleaner; the segment has offsets up to {}", folder.log(base), end - 1);
     }
 
     private static long endOf(Path file, long baseOffset) throws IOException {

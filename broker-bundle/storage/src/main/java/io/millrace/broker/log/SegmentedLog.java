@@ -111,7 +111,7 @@ final class SegmentedLog implements PartitionLog {
         boolean restored = lost.restore(tail, limits, clock.millis(), manifest::sealedShort);
         long expectedEnd = Math.max(known.recoveryPoint(), known.closedEnd());
         if (offsets.end() < expectedEnd && !lost.areIncomplete()) {
-            LOG.warn("{} ends at offset {}, but it reached {} when the node ran last", folder.path(), offsets.end(), expectedEnd);
+            LOG.warn("{} ends at offset {}, but had reached {} when the node last ran", folder.path(), offsets.end(), expectedEnd);
         }
         lacksRecords = lost.areIncomplete() || offsets.end() < expectedEnd || manifest.firstLost().isPresent();
         asClosed = known.clean() && offsets.end() == known.closedEnd();
@@ -165,7 +165,7 @@ final class SegmentedLog implements PartitionLog {
         locks.appending().lock();
         try {
             if (leaderEpoch < epochs.latest()) {
-                throw new FencedLeaderEpochException(partition + ": cannot be led in epoch " + leaderEpoch + ", its log knows epoch " + epochs.latest());
+                throw new FencedLeaderEpochException(partition + ": leader epoch " + leaderEpoch + " is fenced, because the log already has epoch " + epochs.latest());
             }
             tail.lead(leaderEpoch);
         } finally {
@@ -519,7 +519,7 @@ final class SegmentedLog implements PartitionLog {
             checkpoint.complete();
             replica.storeManifest();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: not closed in order, the next start recovers it: {}", folder(), e.toString());
+            LOG.warn("{} was not closed cleanly and will be recovered at the next start: {}", folder(), e.toString());
         }
         abandon();
     }

@@ -55,7 +55,7 @@ enum Shortage {
             MemorySegment words = (MemorySegment) strerror.invokeExact(number);
             return words.reinterpret(LONGEST).getString(0, Charset.forName(System.getProperty("native.encoding")));
         } catch (Throwable unknown) {
-            LOG.warn("what this system says instead of '{}' is not known: {}", english, unknown.toString());
+            LOG.warn("cannot determine this system's localized error message for '{}': {}", english, unknown.toString());
             return english;
         }
     }

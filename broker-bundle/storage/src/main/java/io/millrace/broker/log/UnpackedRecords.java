@@ -154,7 +154,7 @@ final class UnpackedRecords implements AutoCloseable {
                 return raw >>> 1 ^ -(raw & 1);
             }
         }
-        throw malformed("has a number of more than 5 bytes", null);
+        throw malformed("has a varint of more than 5 bytes", null);
     }
 
     private long varlong() throws IOException {
@@ -166,7 +166,7 @@ final class UnpackedRecords implements AutoCloseable {
                 return raw >>> 1 ^ -(raw & 1);
             }
         }
-        throw malformed("has a number of more than 10 bytes", null);
+        throw malformed("has a varlong of more than 10 bytes", null);
     }
 
     private boolean fill() throws IOException {
@@ -188,7 +188,7 @@ final class UnpackedRecords implements AutoCloseable {
 
     private void checkSize(long unpacked) {
         if (unpacked > most) {
-            throw new RecordTooLargeException(partition + ": a batch of " + batch.sizeInBytes() + " bytes unpacks to more than " + most
+            throw new RecordTooLargeException(partition + ": a batch of " + batch.sizeInBytes() + " bytes decompresses to more than " + most
                     + ", which is many times max.message.bytes");
         }
     }
@@ -201,11 +201,11 @@ final class UnpackedRecords implements AutoCloseable {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        return malformed("cannot be unpacked: " + root, broken);
+        return malformed("cannot be decompressed: " + root, broken);
     }
 
     private InvalidRecordException malformed(String what, Throwable cause) {
-        return new InvalidRecordException(partition + ": a batch packed as " + batch.compressionType().name + " " + what, cause);
+        return new InvalidRecordException(partition + ": a batch compressed with " + batch.compressionType().name + " " + what, cause);
     }
 
     @Override

@@ -28,12 +28,12 @@ public final class RequestMeters {
     private static final Map<Meter, Function<ApiTimes, Distribution>> PARTS = new LinkedHashMap<>();
 
     static {
-        part("RequestQueueTimeMs", "Until the handler began: decoding.", times -> times.queue);
-        part("LocalTimeMs", "Work of the handler.", times -> times.local);
-        part("RemoteTimeMs", "Waiting for the disk, for data or for other members.", times -> times.remote);
-        part("ThrottleTimeMs", "Held back because of a quota.", times -> times.throttle);
-        part("ResponseQueueTimeMs", "Waiting for the answers before it on its connection.", times -> times.responseQueue);
-        part("ResponseSendTimeMs", "Encoding and sending of the response.", times -> times.send);
+        part("RequestQueueTimeMs", "Time until the handler started, which is spent decoding.", times -> times.queue);
+        part("LocalTimeMs", "Time spent in the handler.", times -> times.local);
+        part("RemoteTimeMs", "Time spent waiting for the disk, for data or for other members.", times -> times.remote);
+        part("ThrottleTimeMs", "Time throttled by a quota.", times -> times.throttle);
+        part("ResponseQueueTimeMs", "Time spent waiting for earlier responses on the connection.", times -> times.responseQueue);
+        part("ResponseSendTimeMs", "Time spent encoding and sending the response.", times -> times.send);
         part("TotalTimeMs", "From the request's last byte read to the response's last byte sent.", times -> times.total);
     }
 

@@ -24,8 +24,8 @@ public final class TrafficMeters {
         counter("BytesOut", "Bytes of the batches sent to consumers.", traffic -> traffic.bytesOut);
         counter("TotalProduceRequests", "Partitions in produce requests.", traffic -> traffic.produceRequests);
         counter("TotalFetchRequests", "Partitions in fetch requests.", traffic -> traffic.fetchRequests);
-        counter("FailedProduceRequests", "Partitions in produce requests that were refused.", traffic -> traffic.failedProduceRequests);
-        counter("FailedFetchRequests", "Partitions in fetch requests that were refused.", traffic -> traffic.failedFetchRequests);
+        counter("FailedProduceRequests", "Partitions in produce requests that failed.", traffic -> traffic.failedProduceRequests);
+        counter("FailedFetchRequests", "Partitions in fetch requests that failed.", traffic -> traffic.failedFetchRequests);
     }
 
     private static void counter(String name, String help, Function<TopicTraffic, LongAdder> of) {

@@ -21,7 +21,7 @@ public record CleanerConfig(int threads, Duration backoff, long dedupeBufferByte
     public CleanerConfig {
         if (dedupeBufferBytes / threads < LEAST_DEDUPE_BYTES) {
             throw new IllegalStateException("log.cleaner.dedupe.buffer.size=" + dedupeBufferBytes + " is less than 1 MiB for each of log.cleaner.threads="
-                    + threads + "; make it at least " + LEAST_DEDUPE_BYTES * threads);
+                    + threads + "; set it to at least " + LEAST_DEDUPE_BYTES * threads);
         }
         if (!(loadFactor > 0 && loadFactor <= 1)) {
             throw new IllegalStateException("log.cleaner.io.buffer.load.factor=" + loadFactor + " is out of range; it must be more than 0 and at most 1");

@@ -10,11 +10,11 @@ import java.util.function.ToDoubleFunction;
 /** How compaction is doing: Kafka's log cleaner and its manager. */
 public final class CleanerMeters {
 
-    private static final Meter CLEANINGS = Meter.counter("millrace_log_cleaner_cleanings_total", "Logs compacted, once for each time.");
+    private static final Meter CLEANINGS = Meter.counter("millrace_log_cleaner_cleanings_total", "Completed log compactions.");
     private static final Meter READ = Meter.counter("millrace_log_cleaner_read_bytes_total", "Bytes read to compact logs.");
     private static final Meter WRITTEN = Meter.counter("millrace_log_cleaner_written_bytes_total", "Bytes of compacted logs written.");
-    private static final Meter UNCLEANABLE = inFolder("uncleanable-partitions-count", "Logs that could not be compacted and grow until they can be.");
-    private static final Meter UNCLEANABLE_BYTES = inFolder("uncleanable-bytes", "Bytes waiting in logs that could not be compacted.");
+    private static final Meter UNCLEANABLE = inFolder("uncleanable-partitions-count", "Logs that cannot be compacted and keep growing.");
+    private static final Meter UNCLEANABLE_BYTES = inFolder("uncleanable-bytes", "Uncompacted bytes in logs that cannot be compacted.");
 
     private final LogCleaner cleaner;
     private final Tags folder;
@@ -25,15 +25,15 @@ public final class CleanerMeters {
     }
 
     public void tell(Meters meters) {
-        gauge(meters, "LogCleaner", "max-clean-time-secs", "Seconds that the longest of the last cleanings took.", CleanerStatus::maxCleanTimeSecs);
-        gauge(meters, "LogCleaner", "max-buffer-utilization-percent", "How full the memory for keys got in the last cleanings.",
+        gauge(meters, "LogCleaner", "max-clean-time-secs", "Duration of the longest recent compaction, in seconds.", CleanerStatus::maxCleanTimeSecs);
+        gauge(meters, "LogCleaner", "max-buffer-utilization-percent", "Highest utilization of the dedupe buffer in recent compactions.",
                 CleanerStatus::maxBufferUtilizationPercent);
-        gauge(meters, "LogCleaner", "cleaner-recopy-percent", "What the last cleanings kept of what they read.", CleanerStatus::recopyPercent);
-        gauge(meters, "LogCleaner", "max-compaction-delay-secs", "By how many seconds a log exceeds its max.compaction.lag.ms.",
+        gauge(meters, "LogCleaner", "cleaner-recopy-percent", "Percentage of the bytes read that recent compactions retained.", CleanerStatus::recopyPercent);
+        gauge(meters, "LogCleaner", "max-compaction-delay-secs", "Longest time by which a log exceeds its max.compaction.lag.ms, in seconds.",
                 CleanerStatus::maxCompactionDelaySecs);
-        gauge(meters, "LogCleaner", "DeadThreadCount", "Compacting threads that ended though the node runs.", CleanerStatus::deadThreads);
+        gauge(meters, "LogCleaner", "DeadThreadCount", "Log cleaner threads that have died.", CleanerStatus::deadThreads);
         gauge(meters, "LogCleanerManager", "max-dirty-percent", "Share of uncompacted bytes of the dirtiest log.", CleanerStatus::maxDirtyPercent);
-        gauge(meters, "LogCleanerManager", "time-since-last-run-ms", "Milliseconds since logs to compact were looked for.",
+        gauge(meters, "LogCleanerManager", "time-since-last-run-ms", "Milliseconds since the cleaner last checked for logs to compact.",
                 CleanerStatus::timeSinceLastRunMs);
         meters.gauge(UNCLEANABLE, folder, () -> cleaner.status().uncleanable().size());
         meters.gauge(UNCLEANABLE_BYTES, folder, () -> cleaner.status().uncleanableBytes());

@@ -61,7 +61,7 @@ final class Cleaning {
         indexDirty(segments);
         long until = latest.latestOffset() + 1;
         if (until <= range.firstDirty()) {
-            throw new IllegalStateException("nothing between offsets " + range.firstDirty() + " and " + range.until() + " could be noted");
+            throw new IllegalStateException("no record between offsets " + range.firstDirty() + " and " + range.until() + " could be added to the offset map");
         }
         List<? extends CleanableSegment> cleanable = segments.stream().filter(segment -> segment.baseOffset() < until).toList();
         CleanedTransactions transactions = new CleanedTransactions();
@@ -186,8 +186,8 @@ final class Cleaning {
 
     private static void validate(CleanableSegment segment, int position, RecordBatch batch) {
         if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
-            throw new CorruptRecordException(segment + ": the batch at byte " + position + " has the old format of magic " + batch.magic()
-                    + ", which is not cleaned");
+            throw new CorruptRecordException(segment + ": the batch at byte " + position + " has the old record format with magic " + batch.magic()
+                    + ", which cannot be compacted");
         }
         try {
             batch.ensureValid();

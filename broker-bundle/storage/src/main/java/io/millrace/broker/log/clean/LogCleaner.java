@@ -107,12 +107,12 @@ public final class LogCleaner implements AutoCloseable {
             try {
                 batches = batches == null ? new SegmentBatches(config.ioBufferBytes() / config.threads() / 2) : batches;
                 while (cleanNext(number, batches)) {
-                    LOG.trace("log-cleaner-{} looks for more", number);
+                    LOG.trace("log-cleaner-{} is checking for more logs to compact", number);
                 }
             } catch (CleaningStopped stopped) {
                 return;
             } catch (Throwable failed) {
-                LOG.error("the log cleaner could not choose a log; it tries again after log.cleaner.backoff.ms={}", config.backoff().toMillis(), failed);
+                LOG.error("the log cleaner could not choose a log, will retry after log.cleaner.backoff.ms={}", config.backoff().toMillis(), failed);
             }
         }
     }
@@ -122,7 +122,7 @@ public final class LogCleaner implements AutoCloseable {
         SegmentBatches batches = new SegmentBatches(config.ioBufferBytes() / config.threads() / 2);
         try {
             while (cleanNext(0, batches)) {
-                LOG.trace("looking for more to clean");
+                LOG.trace("checking for more logs to compact");
             }
             lock.lockInterruptibly();
             try {
@@ -133,7 +133,7 @@ public final class LogCleaner implements AutoCloseable {
                 lock.unlock();
             }
         } catch (IOException failed) {
-            throw new IllegalStateException("cannot read how far logs were cleaned: " + failed.getMessage(), failed);
+            throw new IllegalStateException("cannot read the cleaner checkpoint: " + failed.getMessage(), failed);
         }
     }
 
@@ -173,13 +173,13 @@ public final class LogCleaner implements AutoCloseable {
                 state.done(log, report.until());
                 cleanings++;
                 last.add(number, report, millis);
-                LOG.info("{}: cleaned offsets {} to {} in {} ms, {} bytes are {} now", log.partition(), report.from(), report.until(), millis,
+                LOG.info("{}: cleaned offsets {} to {} in {} ms, from {} to {} bytes", log.partition(), report.from(), report.until(), millis,
                         report.bytesBefore(), report.bytesAfter());
                 store();
             } else if (failure instanceof CleaningStopped || failure instanceof LogChanged || !log.isOnline()) {
                 // Nothing is wrong with it: it was deleted or moved, or retention took a segment away meanwhile.
                 state.abandoned(log);
-                LOG.debug("{}: its cleaning ended early", log.partition(), failure);
+                LOG.debug("{}: compaction was aborted", log.partition(), failure);
             } else {
                 tell(state.failed(log, String.valueOf(failure.getMessage() == null ? failure : failure.getMessage()), clock.millis()), failure);
             }
@@ -193,7 +193,7 @@ public final class LogCleaner implements AutoCloseable {
     }
 
     private void tell(Uncleanable uncleanable, Throwable failure) {
-        LOG.error("{} cannot be cleaned and grows until it can be: {}; tried {} times, again in {} s", uncleanable.partition(), uncleanable.reason(),
+        LOG.error("{} cannot be compacted and keeps growing: {}; tried {} times, next retry in {} s", uncleanable.partition(), uncleanable.reason(),
                 uncleanable.failures(), (uncleanable.retryAt() - clock.millis()) / 1_000, failure);
     }
 
@@ -207,7 +207,7 @@ public final class LogCleaner implements AutoCloseable {
             host.writeCleanedOffsets(changes.get());
         } catch (IOException e) {
             state.keepChanges();
-            LOG.warn("how far logs are clean could not be stored, it is tried again: {}", e.toString());
+            LOG.warn("cannot write the cleaner checkpoint, will retry: {}", e.toString());
         }
     }
 
@@ -246,7 +246,7 @@ public final class LogCleaner implements AutoCloseable {
                 try {
                     stateChanged.awaitNanos(left);
                 } catch (InterruptedException e) {
-                    LOG.debug("a cleaner thread is not stopped by an interrupt, but by close()", e);
+                    LOG.debug("ignoring an interrupt; only close() stops a cleaner thread", e);
                 }
             }
             return false;
@@ -290,7 +290,7 @@ public final class LogCleaner implements AutoCloseable {
         for (Thread thread : running) {
             try {
                 if (!thread.join(java.time.Duration.ofSeconds(10))) {
-                    LOG.warn("{} is still busy; what it cleans is thrown away at the next start", thread.getName());
+                    LOG.warn("{} is still busy; its unfinished output is discarded at the next start", thread.getName());
                 }
             } catch (InterruptedException e) {
                 interrupted = true;

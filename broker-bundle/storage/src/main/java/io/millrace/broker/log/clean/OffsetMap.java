@@ -37,7 +37,7 @@ final class OffsetMap implements AutoCloseable {
             this.slots = arena.allocate(capacity * SLOT_BYTES, Long.BYTES);
         } catch (OutOfMemoryError unavailable) {
             arena.close();
-            throw new IllegalStateException("cannot note keys in " + capacity * SLOT_BYTES + " bytes (" + unavailable.getMessage()
+            throw new IllegalStateException("cannot allocate an offset map of " + capacity * SLOT_BYTES + " bytes (" + unavailable.getMessage()
                     + "); lower log.cleaner.dedupe.buffer.size", unavailable);
         }
     }

@@ -13,7 +13,7 @@ interface Pace {
     final class CleaningStopped extends RuntimeException {
 
         CleaningStopped() {
-            super("the cleaner stops", null, false, false);
+            super("the cleaner is shutting down", null, false, false);
         }
     }
 }

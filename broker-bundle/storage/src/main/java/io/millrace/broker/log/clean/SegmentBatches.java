@@ -31,7 +31,7 @@ final class SegmentBatches {
         if (validBytes() == 0) {
             int size = size(segment, position);
             if (size <= buffer.capacity()) {
-                throw corrupt(segment, position, "is cut off");
+                throw corrupt(segment, position, "is truncated");
             }
             if (size > maxBatchBytes) {
                 // The limit may have been larger when it was written, or its size is wrong: memory is only taken for what is a batch.
@@ -49,11 +49,11 @@ final class SegmentBatches {
 
     private int size(CleanableSegment segment, int position) {
         if (buffer.remaining() < DefaultRecordBatch.RECORD_BATCH_OVERHEAD) {
-            throw corrupt(segment, position, "is cut off");
+            throw corrupt(segment, position, "is truncated");
         }
         long size = (long) buffer.getInt(SIZE_OFFSET) + SIZE_OFFSET + Integer.BYTES;
         if (size < DefaultRecordBatch.RECORD_BATCH_OVERHEAD || size > segment.bytes() - position) {
-            throw corrupt(segment, position, "says that it has " + size + " bytes, " + (segment.bytes() - position) + " are there");
+            throw corrupt(segment, position, "declares " + size + " bytes, but only " + (segment.bytes() - position) + " remain");
         }
         return (int) size;
     }

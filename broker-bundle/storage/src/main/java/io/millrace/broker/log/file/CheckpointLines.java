@@ -36,7 +36,7 @@ public final class CheckpointLines {
         }
         if (lines.size() < 2 || !lines.get(0).equals(VERSION) || !lines.get(1).equals(Integer.toString(content.size()))
                 || content.stream().anyMatch(line -> line.length != fields)) {
-            LOG.warn("{} is damaged and is not believed", file);
+            LOG.warn("{} is damaged and is ignored", file);
             return Optional.empty();
         }
         return Optional.of(content);
@@ -57,7 +57,7 @@ public final class CheckpointLines {
         if (last[0].equals(SUM) && last[fields - 1].equals(DurableFile.checksum(String.join("\n", content.stream().map(line -> String.join(" ", line)).toList())))) {
             return Optional.of(content);
         }
-        LOG.warn("{} is damaged and is not believed", file);
+        LOG.warn("{} is damaged and is ignored", file);
         return Optional.empty();
     }
 

@@ -47,7 +47,7 @@ public final class ClosedLogs {
                 logs.put(new TopicPartition(line[0], Integer.parseInt(line[1])), log);
             }
         } catch (NumberFormatException damaged) {
-            LOG.warn("{} is damaged and is not believed: {}", file, damaged.getMessage());
+            LOG.warn("{} is damaged and is ignored: {}", file, damaged.getMessage());
             logs.clear();
         }
         return logs;

@@ -23,7 +23,7 @@ public record OffsetCheckpoint(Path file) {
                 offsets.put(new TopicPartition(line[0], Integer.parseInt(line[1])), Long.parseLong(line[2]));
             }
         } catch (NumberFormatException damaged) {
-            LOG.warn("{} is damaged and is not believed: {}", file, damaged.getMessage());
+            LOG.warn("{} is damaged and is ignored: {}", file, damaged.getMessage());
             offsets.clear();
         }
         return offsets;

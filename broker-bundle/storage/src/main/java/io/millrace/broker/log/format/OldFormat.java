@@ -72,7 +72,7 @@ public final class OldFormat {
         try (FileChannel folder = FileChannel.open(segment.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
             folder.force(true);
         }
-        LOG.info("{}: its records had the format of a Kafka before 0.11 and have today's now; {} bytes became {}", segment, before, Files.size(segment));
+        LOG.info("{}: converted from the record format before Kafka 0.11 to v2, from {} to {} bytes", segment, before, Files.size(segment));
     }
 
     private static void copyRest(Path segment, long from, FileChannel to) throws IOException {

@@ -171,7 +171,7 @@ public final class Journal implements AutoCloseable {
         try {
             long bytes = Math.min(fileBytes, affordable());
             if (bytes < wanted(0)) {
-                throw new IOException("of what is free on the disk only " + bytes + " bytes are for it");
+                throw new IOException("only " + bytes + " bytes of the free disk space are available for the journal");
             }
             JournalFile file = JournalFile.create(path, bytes);
             nextName++;
@@ -181,7 +181,7 @@ public final class Journal implements AutoCloseable {
             retryAt = System.nanoTime() + RETRY_NANOS;
             if (!told) {
                 told = true;
-                LOG.warn("{}: cannot be made, each partition's own file is synced meanwhile: {}", path, e.getMessage());
+                LOG.warn("cannot create {}; syncing each partition's segment instead for now: {}", path, e.getMessage());
             }
             return null;
         }
@@ -200,7 +200,7 @@ public final class Journal implements AutoCloseable {
                 });
                 fileBytes = Math.min(wanted(full.logs().size()), affordable());
                 if (isToBeKept(full, follows)) {
-                    LOG.warn("{}: kept until the next start, which may find in it what a log lost that went offline", full.path());
+                    LOG.warn("{} is kept until the next start, which may restore records of an offline log from it", full.path());
                     full.close();
                 } else if (broken) {
                     // The older one first: the other one says what in it is void.
@@ -253,7 +253,7 @@ public final class Journal implements AutoCloseable {
             ByteBuffer space = round.space(bytes);
             source.readInto(space);
             if (space.remaining() != bytes) {
-                throw new IOException("of " + bytes + " bytes of a log only " + space.remaining() + " could be read");
+                throw new IOException("of " + bytes + " bytes of a log, only " + space.remaining() + " could be read");
             }
             round.add(log, baseOffset, endOffset, bytes);
             return Room.TAKEN;
@@ -345,7 +345,7 @@ public final class Journal implements AutoCloseable {
                 current.delete();
             }
         } catch (IOException e) {
-            LOG.warn("the journal in {} cannot be removed, the next start reads it: {}", folder, e.toString());
+            LOG.warn("cannot remove the journal in {}; the next start will replay it: {}", folder, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -126,7 +126,7 @@ public final class JournalContent {
                 int step = JournalRound.BLOCK;
                 if (ours && JournalRound.isWhole(chunk)) {
                     if (damagedAt >= 0) {
-                        LOG.error("{}: what was written at byte {} is damaged; it is missed only if the disk lost it from a log's own file, too", file, damagedAt);
+                        LOG.error("{}: the entry at byte {} is damaged; records are lost only if the disk also lost them from their segment", file, damagedAt);
                         damagedAt = -1;
                     }
                     if (content.generation < 0) {

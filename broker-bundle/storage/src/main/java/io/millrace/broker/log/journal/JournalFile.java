@@ -71,7 +71,7 @@ final class JournalFile {
             try {
                 return FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
             } catch (IOException | UnsupportedOperationException e) {
-                LOG.debug("{}: through the page cache, {}", path, e.toString());
+                LOG.debug("{}: direct I/O is not available, using the page cache: {}", path, e.toString());
             }
         }
         return FileChannel.open(path, new OpenOption[] {StandardOpenOption.WRITE, StandardOpenOption.DSYNC});
