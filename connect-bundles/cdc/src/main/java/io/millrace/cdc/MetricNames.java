@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps JMX metric names unique. Debezium names a connector's metrics after its {@code topic.prefix}. A second connector
- * with the same prefix would wait a minute, twice, for these names to become free, and read nothing meanwhile.
- * Connectors that share a prefix therefore get their connector name as a metric tag.
+ * Keeps JMX metric names unique. Debezium names a connector's metrics after its {@code topic.prefix}. A second
+ * connector with the same prefix would wait a minute, twice, for these names to become free, and read nothing
+ * meanwhile. Connectors that share a prefix therefore get their connector name as a metric tag.
  */
 public final class MetricNames {
 

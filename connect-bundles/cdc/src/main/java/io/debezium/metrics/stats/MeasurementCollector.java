@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Passes each measurement directly to the statistic for its type. Replaces Debezium's class of this name: a bundle's own
- * classes take precedence over those of its embedded jars. The original uses a queue and a thread, and logs a warning
- * for every value that arrives while the queue is full.
+ * Passes each measurement directly to the statistic for its type. Replaces Debezium's class of this name: a bundle's
+ * own classes take precedence over those of its embedded jars. The original uses a queue and a thread, and logs a
+ * warning for every value that arrives while the queue is full.
  */
 public final class MeasurementCollector<T extends MeasurementEvent> implements Consumer<T> {
 

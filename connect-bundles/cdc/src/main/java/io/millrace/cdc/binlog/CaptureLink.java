@@ -11,8 +11,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * State that a task shares with the classes of package {@code hook}. Debezium instantiates those by name in its plugin's
- * class loader, so they look this object up by connector name. It must not refer to any Debezium type.
+ * State that a task shares with the classes of package {@code hook}. Debezium instantiates those by name in its
+ * plugin's class loader, so they look this object up by connector name. It must not refer to any Debezium type.
  */
 public final class CaptureLink {
 

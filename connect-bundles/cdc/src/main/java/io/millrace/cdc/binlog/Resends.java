@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Tables that need an incremental snapshot because an {@code ALTER TABLE} changed their rows without row events. They are
- * stored in the source offset until their rows have been polled, so that they survive a restart. Thread-safe.
+ * Tables that need an incremental snapshot because an {@code ALTER TABLE} changed their rows without row events. They
+ * are stored in the source offset until their rows have been polled, so that they survive a restart. Thread-safe.
  */
 public final class Resends {
 
@@ -56,8 +56,8 @@ public final class Resends {
     }
 
     /**
-     * Returns the tables that are due, and marks them as requested. Call only while no snapshot is running: a table that
-     * is still marked as requested has then failed, and is retried later.
+     * Returns the tables that are due, and marks them as requested. Call only while no snapshot is running: a table
+     * that is still marked as requested has then failed, and is retried later.
      */
     public synchronized List<Name> request(long nowMs) {
         List<Name> due = new ArrayList<>();

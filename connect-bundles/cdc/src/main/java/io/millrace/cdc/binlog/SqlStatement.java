@@ -106,8 +106,8 @@ public final class SqlStatement {
     }
 
     /**
-     * Replaces the types {@code INET4} and {@code INET6}, which Debezium does not know, with {@code TINYTEXT(n)}, where n
-     * is their size in bytes. No server accepts that type, so it cannot be confused with a real one.
+     * Replaces the types {@code INET4} and {@code INET6}, which Debezium does not know, with {@code TINYTEXT(n)}, where
+     * n is their size in bytes. No server accepts that type, so it cannot be confused with a real one.
      */
     public String withInetAsText() {
         StringBuilder rewritten = new StringBuilder(sql);

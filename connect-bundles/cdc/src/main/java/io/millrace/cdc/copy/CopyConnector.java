@@ -27,7 +27,10 @@ import org.apache.kafka.connect.source.SourceConnector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies a database: see {@code docs/copy.md}. The runtime's {@code /copies} routes and {@code millrace copy} work with connectors of this class. */
+/**
+ * Copies a database: see {@code docs/copy.md}. The runtime's {@code /copies} routes and {@code millrace copy} work with
+ * connectors of this class.
+ */
 public final class CopyConnector extends SourceConnector {
 
     private static final Logger LOG = LoggerFactory.getLogger(CopyConnector.class);
@@ -99,7 +102,10 @@ public final class CopyConnector extends SourceConnector {
         return details;
     }
 
-    /** Starts {@code {"type": "verify"}}, {@code repair} or {@code cutover}; the details show the result under {@code operation}. */
+    /**
+     * Starts {@code {"type": "verify"}}, {@code repair} or {@code cutover}; the details show the result under
+     * {@code operation}.
+     */
     public Map<String, Object> connectorSignal(Map<String, String> configs, Map<String, Object> signal) {
         String name = CopyConfig.of(configs).name();
         return RunningCopy.find(name).orElseThrow(() -> new ConnectException("copy " + name + " is not running; see millrace copy status " + name))

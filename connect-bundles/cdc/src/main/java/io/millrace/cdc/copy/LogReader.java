@@ -17,7 +17,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The task that reads the source's log into the topic. Its position is an ordinary source offset, committed with the records. */
+/**
+ * The task that reads the source's log into the topic. Its position is an ordinary source offset, committed with the
+ * records.
+ */
 final class LogReader implements CopyTask.Role {
 
     static final Map<String, String> PARTITION = Map.of("copy", "log");

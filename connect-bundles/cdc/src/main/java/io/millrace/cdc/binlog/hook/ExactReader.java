@@ -16,8 +16,8 @@ import java.time.zone.ZoneOffsetTransition;
 import java.util.GregorianCalendar;
 
 /**
- * Reads DATETIME values in snapshots exactly as stored. Debezium converts them through the JVM's calendar, which skips an
- * hour each spring in many time zones, and ten days in 1582.
+ * Reads DATETIME values in snapshots exactly as stored. Debezium converts them through the JVM's calendar, which skips
+ * an hour each spring in many time zones, and ten days in 1582.
  */
 final class ExactReader extends BinlogFieldReader {
 

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * Installs {@link LogFilter}, which processes {@link StreamSignals} on the binlog thread between two events. It is loaded
- * into Debezium's plugin by {@code HookClassLoader}. It is an action provider because Debezium asks for actions after it
- * has created the streaming source and before streaming starts.
+ * Installs {@link LogFilter}, which processes {@link StreamSignals} on the binlog thread between two events. It is
+ * loaded into Debezium's plugin by {@code HookClassLoader}. It is an action provider because Debezium asks for actions
+ * after it has created the streaming source and before streaming starts.
  */
 public final class LogSignals implements SignalActionProvider {
 

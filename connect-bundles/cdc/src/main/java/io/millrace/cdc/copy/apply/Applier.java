@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the topic's changes to the target, whole source transactions at a time. One thread calls {@link #step}; the other methods are thread-safe. After
- * an exception it must be closed: a new one continues from what the target has committed.
+ * Applies the topic's changes to the target, whole source transactions at a time. One thread calls {@link #step}; the
+ * other methods are thread-safe. After an exception it must be closed: a new one continues from what the target has
+ * committed.
  */
 public final class Applier implements AutoCloseable {
 

@@ -10,7 +10,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Collects rows into chunks and writes each on another thread while the next one is read. At most two chunks are in memory. */
+/**
+ * Collects rows into chunks and writes each on another thread while the next one is read. At most two chunks are in
+ * memory.
+ */
 final class ChunkPipe implements AutoCloseable {
 
     private static final int ROW_OVERHEAD_BYTES = 32;

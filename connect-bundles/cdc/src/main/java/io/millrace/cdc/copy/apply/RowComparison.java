@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Compares two multisets of rows in bounded memory, in whatever order they come. The first pass sums row digests in buckets; only if sums differ does a second
- * pass collect the rows of those buckets.
+ * Compares two multisets of rows in bounded memory, in whatever order they come. The first pass sums row digests in
+ * buckets; only if sums differ does a second pass collect the rows of those buckets.
  */
 final class RowComparison {
 

@@ -19,7 +19,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Compares the target's tables with the source's catalog, and starts jobs to reconcile them. For the applier's thread. */
+/**
+ * Compares the target's tables with the source's catalog, and starts jobs to reconcile them. For the applier's thread.
+ */
 final class Scheduler implements AutoCloseable {
 
     private static final long ATTACH_RETRY_NANOS = Duration.ofSeconds(3).toNanos();

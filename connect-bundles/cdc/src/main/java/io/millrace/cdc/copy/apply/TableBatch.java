@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The net effect of a table's changes since the last flush. It is written as one bulk delete and one bulk insert, which cannot violate a unique index that
- * the source obeyed.
+ * The net effect of a table's changes since the last flush. It is written as one bulk delete and one bulk insert, which
+ * cannot violate a unique index that the source obeyed.
  */
 final class TableBatch {
 

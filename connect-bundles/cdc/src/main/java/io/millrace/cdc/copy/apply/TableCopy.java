@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One table of a running copy. The applier's thread owns it; a running job reports through {@link #activity} and {@link #copiedRows}. */
+/**
+ * One table of a running copy. The applier's thread owns it; a running job reports through {@link #activity} and
+ * {@link #copiedRows}.
+ */
 final class TableCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableCopy.class);

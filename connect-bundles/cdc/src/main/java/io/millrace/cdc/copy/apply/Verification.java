@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Compares source and target while the source is written. The applier stops at the exact position of a source snapshot just long enough for a target snapshot
- * to begin; both then show the same moment.
+ * Compares source and target while the source is written. The applier stops at the exact position of a source snapshot
+ * just long enough for a target snapshot to begin; both then show the same moment.
  */
 public final class Verification {
 

@@ -25,7 +25,9 @@ public interface Source extends AutoCloseable {
 
     long position() throws SQLException;
 
-    /** Returns a value that changes with every schema change and is cheaper than {@link #tables}; null if unsupported. */
+    /**
+     * Returns a value that changes with every schema change and is cheaper than {@link #tables}; null if unsupported.
+     */
     String schemaVersion() throws SQLException;
 
     List<SourceTable> tables() throws SQLException;

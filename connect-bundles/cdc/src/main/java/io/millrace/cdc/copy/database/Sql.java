@@ -97,7 +97,9 @@ public final class Sql implements AutoCloseable {
         connection.releaseSavepoint(savepoint);
     }
 
-    /** Whether a retry on a new connection may succeed: the server is down or short of resources, or found a deadlock. */
+    /**
+     * Whether a retry on a new connection may succeed: the server is down or short of resources, or found a deadlock.
+     */
     public static boolean isTransient(SQLException e) {
         return e.getSQLState() == null || e.getSQLState().matches("(08|40|53|57|58|70).*|25006");
     }

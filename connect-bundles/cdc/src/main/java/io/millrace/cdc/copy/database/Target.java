@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** A connection to the database that receives the copy. Everything happens in a transaction that the caller commits. For one thread. */
+/**
+ * A connection to the database that receives the copy. Everything happens in a transaction that the caller commits. For
+ * one thread.
+ */
 public interface Target extends AutoCloseable {
 
     Engine engine();
@@ -22,7 +25,10 @@ public interface Target extends AutoCloseable {
     /** Returns the name of one of the copy's state tables. */
     TableName stateTable(String name);
 
-    /** Creates one of the copy's own tables unless it exists. In the columns, {@code LONGTEXT} stands for text of any length. */
+    /**
+     * Creates one of the copy's own tables unless it exists. In the columns, {@code LONGTEXT} stands for text of any
+     * length.
+     */
     void createStateTable(TableName name, String columns) throws SQLException;
 
     /** Fails if the user may not create the copy's own tables. */

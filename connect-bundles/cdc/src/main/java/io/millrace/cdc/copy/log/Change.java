@@ -10,7 +10,8 @@ import java.util.BitSet;
  * @param table    the table's id; {@link #ALL_TABLES} is allowed for {@link Operation#SNAPSHOT}
  * @param layout   the signature of the columns; empty if there are no rows
  * @param before   at least the key of the old row; null for an insert, and for an update that kept the key
- * @param omitted  columns of {@code after} whose large value did not change and is not in the log; null if there are none
+ * @param omitted  columns of {@code after} whose large value did not change and is not in the log; null if there are
+ *     none
  */
 public record Change(long position, int index, Operation operation, String table, String layout, String[] before, String[] after, BitSet omitted) {
 

@@ -4,7 +4,10 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a frame of any size into records that a topic with default limits accepts, and joins them again. A record starts with a byte of flags. */
+/**
+ * Splits a frame of any size into records that a topic with default limits accepts, and joins them again. A record
+ * starts with a byte of flags.
+ */
 public final class Fragments {
 
     private static final int MAX_BYTES = 512 * 1024;
@@ -25,7 +28,10 @@ public final class Fragments {
         return records;
     }
 
-    /** @return the frame that this record completes, or null. A frame whose first record is missing is skipped; its sequence number shows the gap. */
+    /**
+     * @return the frame that this record completes, or null. A frame whose first record is missing is skipped; its
+     * sequence number shows the gap.
+     */
     public byte[] add(byte[] fragment) {
         if ((fragment[0] & FIRST) != 0) {
             partial = new ByteArrayOutputStream(fragment.length);

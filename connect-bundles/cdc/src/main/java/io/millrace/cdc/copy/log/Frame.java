@@ -11,9 +11,10 @@ import java.util.Objects;
 /**
  * Consecutive changes. A frame without changes reports progress.
  *
- * <p>Stored as: version (1 byte), epoch, sequence, reached (8 bytes each), then the changes. A change is its operation (1 byte; the highest bit says that
- * table and layout follow, which hold until the next such change), position (8), index (4), and the rows before and after. A row is a count (4 bytes, -1
- * for none) of values, each a length (4 bytes, -1 for NULL, -2 for omitted) and UTF-8.
+ * <p>Stored as: version (1 byte), epoch, sequence, reached (8 bytes each), then the changes. A change is its operation
+ * (1 byte; the highest bit says that table and layout follow, which hold until the next such change), position (8),
+ * index (4), and the rows before and after. A row is a count (4 bytes, -1 for none) of values, each a length (4 bytes,
+ * -1 for NULL, -2 for omitted) and UTF-8.
  *
  * @param epoch    changes whenever the source's log could not be resumed
  * @param sequence increases by one with each frame, so that a gap in the topic is detected

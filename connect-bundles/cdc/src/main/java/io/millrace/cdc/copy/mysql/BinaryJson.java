@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Prints MySQL's binary JSON as the server does. Throws IllegalArgumentException for the SQL values that JSON cannot express, such as dates. */
+/**
+ * Prints MySQL's binary JSON as the server does. Throws IllegalArgumentException for the SQL values that JSON cannot
+ * express, such as dates.
+ */
 final class BinaryJson {
 
     private static final int DECIMAL = 246;
@@ -54,7 +57,9 @@ final class BinaryJson {
         }
     }
 
-    /** Layout: count and size, offset and length of each key, type and offset of each value. Small values are inlined. */
+    /**
+     * Layout: count and size, offset and length of each key, type and offset of each value. Small values are inlined.
+     */
     private void container(boolean object, int width, int start) throws SQLException {
         int count = offsetAt(start, width);
         int keys = start + 2 * width;

@@ -29,8 +29,9 @@ import java.util.zip.CRC32;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Turns events of the binary log into changes. Rows are read with the table's current definition; where that is newer than the rows, their layout differs from
- * the target's and the table gets a snapshot. So does a table whose rows cannot be read at all.
+ * Turns events of the binary log into changes. Rows are read with the table's current definition; where that is newer
+ * than the rows, their layout differs from the target's and the table gets a snapshot. So does a table whose rows
+ * cannot be read at all.
  */
 final class BinlogDecoder {
 
@@ -293,7 +294,9 @@ final class BinlogDecoder {
         return name;
     }
 
-    /** MariaDB's log_bin_compress: a byte whose lowest three bits count the bytes of the length, the length, then zlib. */
+    /**
+     * MariaDB's log_bin_compress: a byte whose lowest three bits count the bytes of the length, the length, then zlib.
+     */
     private static ByteBuffer inflate(ByteBuffer in) throws SQLException {
         int skipped = 1 + (in.get(in.position()) & 7);
         try (InputStream zlib = new InflaterInputStream(new ByteArrayInputStream(in.array(), in.position() + skipped, in.remaining() - skipped))) {

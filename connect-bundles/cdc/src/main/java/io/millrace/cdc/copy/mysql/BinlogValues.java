@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Reads a value of a row event as the text that {@link ValueKind} selects. Throws IllegalArgumentException if the value does not fit the column. */
+/**
+ * Reads a value of a row event as the text that {@link ValueKind} selects. Throws IllegalArgumentException if the value
+ * does not fit the column.
+ */
 final class BinlogValues {
 
     private static final int[] DIGIT_BYTES = {0, 1, 1, 2, 2, 3, 3, 4, 4, 4};
@@ -104,7 +107,10 @@ final class BinlogValues {
         return column.unsigned() ? Long.toUnsignedString(value) : Long.toString(value << (64 - 8 * size) >> (64 - 8 * size));
     }
 
-    /** Groups of nine digits in four bytes, big-endian; the first bit is set for a positive number, and a negative one has all bits inverted. */
+    /**
+     * Groups of nine digits in four bytes, big-endian; the first bit is set for a positive number, and a negative one
+     * has all bits inverted.
+     */
     static String decimal(ByteBuffer in, int precision, int scale) {
         int integral = precision - scale;
         byte[] bytes = bytes(in, integral / 9 * 4 + DIGIT_BYTES[integral % 9] + scale / 9 * 4 + DIGIT_BYTES[scale % 9]);

@@ -10,7 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Indexes and constraints from the output of SHOW CREATE TABLE. The information schema hides constraints from a user who may only read.
+ * Indexes and constraints from the output of SHOW CREATE TABLE. The information schema hides constraints from a user
+ * who may only read.
  *
  * @param nextValue of the AUTO_INCREMENT column
  */

@@ -24,7 +24,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** MariaDB or MySQL as a source. A position is the binary log's file number in the upper 32 bits and the offset in the lower. Nothing is created on the server. */
+/**
+ * MariaDB or MySQL as a source. A position is the binary log's file number in the upper 32 bits and the offset in the
+ * lower. Nothing is created on the server.
+ */
 final class MysqlSource implements Source {
 
     private static final Map<String, String> REQUIRED = new TreeMap<>(Map.of("log_bin", "ON", "binlog_format", "ROW", "binlog_row_image", "FULL",

@@ -35,7 +35,8 @@ enum ValueKind {
 
     String select(String column, String type) {
         return switch (this) {
-            // Adding zero removes ZEROFILL's padding. A FLOAT is printed with six digits only, and MySQL cuts a long DOUBLE that is cast to text.
+            // Adding zero removes ZEROFILL's padding. A FLOAT is printed with six digits only, and MySQL cuts a long
+            // DOUBLE that is cast to text.
             case NUMBER -> "CAST(" + column + " + 0 AS CHAR)";
             case FLOAT, DOUBLE -> "CAST(" + column + " AS DOUBLE)";
             case BIT -> "LPAD(BIN(" + column + " + 0), " + length(type) + ", '0')";
@@ -54,7 +55,9 @@ enum ValueKind {
         return text == null ? null : this == FLOAT ? Float.toString((float) Double.parseDouble(text) + 0f) : this == DOUBLE ? Double.toString(Double.parseDouble(text) + 0d) : text;
     }
 
-    /** Returns an SQL literal. A value that is malformed for the type is quoted as a string, which the server rejects. */
+    /**
+     * Returns an SQL literal. A value that is malformed for the type is quoted as a string, which the server rejects.
+     */
     String literal(String value) {
         if (value == null) {
             return "NULL";

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.regex.Pattern;
 
 /**
- * How the source's text of a value becomes text that the target reads as the same value. Binary values are {@code \x} and hexadecimal digits on all
- * servers. The names are stored in the target.
+ * How the source's text of a value becomes text that the target reads as the same value. Binary values are {@code \x}
+ * and hexadecimal digits on all servers. The names are stored in the target.
  */
 public enum Conversion {
 

@@ -2,7 +2,9 @@ package io.millrace.cdc.copy.plan;
 
 import java.nio.charset.StandardCharsets;
 
-/** A row as a line of PostgreSQL's COPY text format, with its line feed. Snapshots of all servers travel in this form. */
+/**
+ * A row as a line of PostgreSQL's COPY text format, with its line feed. Snapshots of all servers travel in this form.
+ */
 public final class CopyText {
 
     private CopyText() {}

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  *
  * @param tables               patterns in which {@code *} is a wildcard; empty for all tables
  * @param renames              {@code table} to {@code table}, or {@code schema.*} to {@code schema.*}
- * @param replaceInvalidValues whether a zero date becomes NULL and NUL characters are removed where the target cannot hold them
+ * @param replaceInvalidValues whether a zero date becomes NULL and NUL characters are removed where the target cannot
+ *     hold them
  */
 public record Rules(List<String> tables, List<String> excludedTables, Map<String, String> renames, List<ColumnRule> columns, boolean replaceInvalidValues) {
 

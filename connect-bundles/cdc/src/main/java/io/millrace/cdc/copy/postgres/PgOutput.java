@@ -16,7 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Decodes version 1 of PostgreSQL's logical replication protocol ("Logical Replication Message Formats" in its manual). Values stay the server's text. */
+/**
+ * Decodes version 1 of PostgreSQL's logical replication protocol ("Logical Replication Message Formats" in its manual).
+ * Values stay the server's text.
+ */
 final class PgOutput {
 
     interface Ancestors {

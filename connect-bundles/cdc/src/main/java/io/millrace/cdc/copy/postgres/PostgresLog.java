@@ -25,7 +25,8 @@ final class PostgresLog implements ChangeLog {
         this.replication = replication;
         this.decoder = decoder;
         try {
-            // Without automatic flushes the slot never passes the stored position, so a slot that is ahead of it is not the same slot.
+            // Without automatic flushes the slot never passes the stored position, so a slot that is ahead of it is not
+            // the same slot.
             stream = replication.connection().unwrap(PGConnection.class).getReplicationAPI().replicationStream().logical().withSlotName(name)
                     .withSlotOption("proto_version", 1).withSlotOption("publication_names", name).withStartPosition(LogSequenceNumber.valueOf(position))
                     .withStatusInterval(1, TimeUnit.SECONDS).withAutomaticFlush(false).start();

@@ -166,7 +166,10 @@ final class PostgresSource implements Source {
         return true;
     }
 
-    /** A temporary slot exports a snapshot that corresponds exactly to a position, as for PostgreSQL's own initial table synchronization. */
+    /**
+     * A temporary slot exports a snapshot that corresponds exactly to a position, as for PostgreSQL's own initial table
+     * synchronization.
+     */
     @Override
     public Snapshot snapshot(TableName only, Duration timeout) throws SQLException {
         try (Sql replication = database.connect(connections, true); Statement statement = replication.connection().createStatement()) {
@@ -258,7 +261,10 @@ final class PostgresSource implements Source {
             return PostgresCatalog.read(sql, name, null, database.setsReplicaIdentity);
         }
 
-        /** A table that was truncated or rewritten after the snapshot began looks empty in it. Functions see the current catalog, queries the snapshot's. */
+        /**
+         * A table that was truncated or rewritten after the snapshot began looks empty in it. Functions see the current
+         * catalog, queries the snapshot's.
+         */
         @Override
         public Optional<SourceTable> lock(SourceTable table) throws SQLException {
             String quoted = engine().quote(table.name());

@@ -25,7 +25,10 @@ import java.util.stream.Collectors;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 
-/** PostgreSQL as a target. A table is altered in place and reloaded in one transaction, so it keeps its privileges and readers never see half of it. */
+/**
+ * PostgreSQL as a target. A table is altered in place and reloaded in one transaction, so it keeps its privileges and
+ * readers never see half of it.
+ */
 final class PostgresTarget implements Target {
 
     private static final Engine ENGINE = Engine.POSTGRESQL;
@@ -38,7 +41,8 @@ final class PostgresTarget implements Target {
 
     PostgresTarget(Sql sql) throws SQLException {
         this.sql = sql;
-        // Operators of extension types, and unqualified names in the user's triggers, need the usual search path. Rows are only ever looked up by key.
+        // Operators of extension types, and unqualified names in the user's triggers, need the usual search path. Rows
+        // are only ever looked up by key.
         sql.execute("RESET search_path; SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off");
         sql.connection().setAutoCommit(false);
     }
