@@ -140,7 +140,7 @@ record ClientListener(String name, SecurityProtocol protocol, HostPort bind, Opt
             }
             try {
                 protocols.put(parts[0].strip().toUpperCase(Locale.ROOT), SecurityProtocol.forName(parts.length < 2 ? "" : parts[1].strip()));
-            } catch (IllegalArgumentException unknown) {
+            } catch (IllegalArgumentException _) {
                 throw new IllegalStateException(PROTOCOLS + ": '" + entry.strip() + "' is not NAME:PROTOCOL with a protocol of " + SecurityProtocol.names());
             }
         }

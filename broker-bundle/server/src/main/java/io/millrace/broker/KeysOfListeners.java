@@ -47,8 +47,8 @@ final class KeysOfListeners {
     private static String reason(String key) {
         try {
             return "only ssl.* settings, " + String.join(" and ", OTHERS) + " can be set per listener; set " + BrokerKeys.get(key).name() + " for all listeners";
-        } catch (InvalidConfigurationException unknown) {
-            return unknown.getMessage();
+        } catch (InvalidConfigurationException e) {
+            return e.getMessage();
         }
     }
 }

@@ -69,7 +69,7 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
         try {
             caller.check(AclOperation.valueOf(wish.operation()), ResourceType.valueOf(wish.type()), wish.resource(), request);
             return true;
-        } catch (ApiException refused) {
+        } catch (ApiException _) {
             return false;
         }
     }
@@ -115,8 +115,8 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
         try {
             List<MetadataRecord> changes = UserChanges.password(name, password);
             metadata.decide(_ -> changes);
-        } catch (ApiException unacceptable) {
-            throw new IllegalArgumentException(unacceptable.getMessage(), unacceptable);
+        } catch (ApiException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
@@ -149,8 +149,8 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
     private static void checkName(String user) {
         try {
             UserChanges.checkName(user);
-        } catch (ApiException unacceptable) {
-            throw new IllegalArgumentException(unacceptable.getMessage(), unacceptable);
+        } catch (ApiException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 

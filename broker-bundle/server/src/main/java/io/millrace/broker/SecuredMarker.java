@@ -45,8 +45,8 @@ final class SecuredMarker {
         }
         try {
             Files.deleteIfExists(marker);
-        } catch (IOException failed) {
-            throw new IllegalStateException("cannot delete " + marker + " (" + failed + "); make its directory writable", failed);
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot delete " + marker + " (" + e + "); make its directory writable", e);
         }
         LOG.warn("data directory {} was secured and now runs without authentication ({}=true)", data.getParent(), OVERRIDE);
     }
@@ -57,9 +57,9 @@ final class SecuredMarker {
                 Files.createDirectories(marker.getParent());
                 Files.createFile(marker);
             }
-        } catch (IOException failed) {
+        } catch (IOException e) {
             // A node on a full disk still starts and serves what it has.
-            LOG.warn("cannot create {}, which prevents a later start without authentication: {}", marker, failed.toString());
+            LOG.warn("cannot create {}, which prevents a later start without authentication: {}", marker, e.toString());
         }
     }
 }

@@ -121,8 +121,8 @@ final class Security {
         }
         try {
             return new TlsServer(new TlsFiles(settings), settings.get("ssl.principal.mapping.rules"));
-        } catch (IllegalStateException unusable) {
-            throw new IllegalStateException("listener " + listener + ": " + unusable.getMessage(), unusable);
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException("listener " + listener + ": " + e.getMessage(), e);
         }
     }
 
@@ -245,8 +245,8 @@ final class Security {
         }
         try {
             Topic.validate(topic);
-        } catch (InvalidTopicException wrong) {
-            throw new IllegalStateException(AUDIT_TOPIC + "=" + topic + " is not a valid topic name: " + wrong.getMessage(), wrong);
+        } catch (InvalidTopicException e) {
+            throw new IllegalStateException(AUDIT_TOPIC + "=" + topic + " is not a valid topic name: " + e.getMessage(), e);
         }
         Map<String, String> client = new HashMap<>(clientSettings("Platform:audit"));
         client.put("bootstrap.servers", address);

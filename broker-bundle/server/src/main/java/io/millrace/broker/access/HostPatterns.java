@@ -28,8 +28,8 @@ public final class HostPatterns {
                     throw new IllegalArgumentException("use ADDRESS/BITS, such as 10.0.0.0/8");
                 }
                 CidrUtils.validate(pattern);
-            } catch (IllegalArgumentException malformed) {
-                throw new InvalidRequestException("Invalid CIDR notation '" + pattern + "': " + malformed.getMessage());
+            } catch (IllegalArgumentException e) {
+                throw new InvalidRequestException("Invalid CIDR notation '" + pattern + "': " + e.getMessage());
             }
         }
     }

@@ -77,11 +77,11 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
                             lose(failed.getMessage());
                         }
                     });
-                } catch (RuntimeException failed) {
-                    lose(failed.getMessage());
+                } catch (RuntimeException e) {
+                    lose(e.getMessage());
                 }
             }
-        } catch (InterruptedException closing) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             if (producer != null) {
@@ -117,7 +117,7 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
         writer.interrupt();
         try {
             writer.join(CLOSING.multipliedBy(2));
-        } catch (InterruptedException hurried) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

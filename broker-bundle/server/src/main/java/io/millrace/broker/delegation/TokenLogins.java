@@ -24,8 +24,8 @@ public record TokenLogins(DelegationTokens tokens, Supplier<ClusterImage> image,
             callback.tokenExpiryTimestamp(valid.expiresAt());
             try {
                 callback.scramCredential(new ScramFormatter(mechanism).generateCredential(Base64.getEncoder().encodeToString(tokens.secret(id)), mechanism.minIterations()));
-            } catch (GeneralSecurityException missing) {
-                throw new IllegalStateException(missing);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException(e);
             }
         });
         return token.isPresent();

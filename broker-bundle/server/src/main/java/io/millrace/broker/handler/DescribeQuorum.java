@@ -63,8 +63,8 @@ public final class DescribeQuorum implements Handler {
             }
             try {
                 return brokers.ask(known.leader(), call.as(DescribeQuorumRequest.class));
-            } catch (IOException unanswered) {
-                throw Errors.NOT_LEADER_OR_FOLLOWER.exception("node " + known.leader() + ", the leader of the metadata quorum, does not respond: " + unanswered.getMessage());
+            } catch (IOException e) {
+                throw Errors.NOT_LEADER_OR_FOLLOWER.exception("node " + known.leader() + ", the leader of the metadata quorum, does not respond: " + e.getMessage());
             }
         };
     }

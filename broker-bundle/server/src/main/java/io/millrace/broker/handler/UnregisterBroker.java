@@ -48,11 +48,11 @@ public final class UnregisterBroker implements Handler {
             try {
                 metadata.decide(now -> NodeRemoval.of(now, node));
                 quorum.accept(node);
-            } catch (ApiException refused) {
-                Optional<String> awaited = refused instanceof RetriableException ? missingMajority.get() : Optional.empty();
+            } catch (ApiException e) {
+                Optional<String> awaited = e instanceof RetriableException ? missingMajority.get() : Optional.empty();
                 // Admin clients retry NOT_CONTROLLER and timeouts, and then report a timeout of their own without this text.
-                response.setErrorCode((awaited.isPresent() ? Errors.INVALID_REQUEST : Errors.forException(refused)).code())
-                        .setErrorMessage(awaited.map(why -> "node " + metadata.self().id() + " knows no leader of the metadata quorum: " + why).orElse(refused.getMessage()));
+                response.setErrorCode((awaited.isPresent() ? Errors.INVALID_REQUEST : Errors.forException(e)).code())
+                        .setErrorMessage(awaited.map(why -> "node " + metadata.self().id() + " knows no leader of the metadata quorum: " + why).orElse(e.getMessage()));
             }
             return new UnregisterBrokerResponse(response);
         };

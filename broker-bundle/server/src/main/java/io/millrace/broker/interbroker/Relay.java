@@ -47,8 +47,8 @@ final class Relay implements AutoCloseable {
         try {
             this.server = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             this.port = ((InetSocketAddress) server.getLocalAddress()).getPort();
-        } catch (IOException none) {
-            throw new UncheckedIOException("cannot open a loopback port for in-process clients of node " + node, none);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot open a loopback port for in-process clients of node " + node, e);
         }
         Thread.ofVirtual().name("relay acceptor for node " + node).start(this::accept);
     }
@@ -62,10 +62,10 @@ final class Relay implements AutoCloseable {
             try {
                 SocketChannel client = server.accept();
                 Thread.ofVirtual().name("relay requests to node " + node).start(() -> lead(client));
-            } catch (ClosedChannelException ended) {
+            } catch (ClosedChannelException _) {
                 return;
-            } catch (IOException | RuntimeException failed) {
-                LOG.warn("cannot accept an in-process client of node {}: {}", node, failed.toString());
+            } catch (IOException | RuntimeException e) {
+                LOG.warn("cannot accept an in-process client of node {}: {}", node, e.toString());
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
             }
         }
@@ -83,8 +83,8 @@ final class Relay implements AutoCloseable {
             if (!closed) {
                 copy(client, other);
             }
-        } catch (IOException gone) {
-            LOG.debug("cannot relay a client to node {}: {}", node, gone.toString());
+        } catch (IOException e) {
+            LOG.debug("cannot relay a client to node {}: {}", node, e.toString());
         } finally {
             open.remove(client);
         }
@@ -100,8 +100,8 @@ final class Relay implements AutoCloseable {
                 }
                 buffer.clear();
             }
-        } catch (IOException gone) {
-            LOG.trace("relayed connection to node {} closed: {}", node, gone.toString());
+        } catch (IOException e) {
+            LOG.trace("relayed connection to node {} closed: {}", node, e.toString());
         }
     }
 

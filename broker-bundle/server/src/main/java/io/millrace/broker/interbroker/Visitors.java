@@ -72,10 +72,10 @@ public final class Visitors implements Cluster.InterBrokerService {
         try {
             int port = cluster.localPort(asked, node);
             return port == 0 ? null : new Node(node, LOOPBACK, port);
-        } catch (IOException later) {
-            LOG.debug("cannot give an in-process client on node {} the address of node {}: {}", asked, node, later.toString());
+        } catch (IOException e) {
+            LOG.debug("cannot give an in-process client on node {} the address of node {}: {}", asked, node, e.toString());
             return null;
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return null;
         }

@@ -51,8 +51,8 @@ public final class InProcessMembers implements AutoCloseable {
                     out.writeInt(topic.getValue());
                 }
                 return bytes.toByteArray();
-            } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
 
@@ -68,8 +68,8 @@ public final class InProcessMembers implements AutoCloseable {
                     partitions.put(in.readUTF(), in.readInt());
                 }
                 return new Joined(node, epoch, group, clientId, partitions);
-            } catch (IOException damaged) {
-                throw new UncheckedIOException("cannot decode an in-process group member", damaged);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot decode an in-process group member", e);
             }
         }
 
@@ -136,14 +136,14 @@ public final class InProcessMembers implements AutoCloseable {
                     try {
                         metadata.decide(this::changes);
                         enter(metadata.image());
-                    } catch (RuntimeException later) {
-                        LOG.debug("cannot publish in-process group members, will retry: {}", later.toString());
+                    } catch (RuntimeException e) {
+                        LOG.debug("cannot publish in-process group members, will retry: {}", e.toString());
                         Thread.sleep(1_000);
                         signal.release();
                     }
                 }
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

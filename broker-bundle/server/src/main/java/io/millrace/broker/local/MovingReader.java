@@ -171,8 +171,8 @@ final class MovingReader implements LogReader {
             if (leader != PartitionState.NO_LEADER) {
                 try {
                     return question.ask(leader);
-                } catch (IOException unanswered) {
-                    failure = unanswered;
+                } catch (IOException e) {
+                    failure = e;
                 }
             }
             if (System.nanoTime() - began > PATIENCE.toNanos()) {
@@ -180,9 +180,9 @@ final class MovingReader implements LogReader {
             }
             try {
                 Thread.sleep(PAUSE_MILLIS);
-            } catch (InterruptedException stopped) {
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new UncheckedIOException(new IOException("interrupted while waiting for a leader of " + partition, stopped));
+                throw new UncheckedIOException(new IOException("interrupted while waiting for a leader of " + partition, e));
             }
         }
     }

@@ -71,7 +71,7 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                 giveAway();
                 listeners.forEach(this::tell);
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -79,8 +79,8 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     private void tell(Runnable listener) {
         try {
             listener.run();
-        } catch (RuntimeException failed) {
-            LOG.error("cluster change listener {} failed", listener, failed);
+        } catch (RuntimeException e) {
+            LOG.error("cluster change listener {} failed", listener, e);
         }
     }
 
@@ -104,8 +104,8 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                         .forEach(duty -> given.add(new ValueSet(DUTY, duty, Integer.toString(next(now)).getBytes(StandardCharsets.UTF_8))));
                 return given;
             });
-        } catch (RuntimeException later) {
-            LOG.warn("cannot reassign the roles of offline nodes, will retry: {}", later.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("cannot reassign the roles of offline nodes, will retry: {}", e.getMessage());
             // Retry on a timer, because the metadata may not change again for a long time.
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(this::changed);
         }

@@ -39,11 +39,11 @@ public final class FirstUsers {
             agree(metadata, users);
             Files.delete(file);
             LOG.info("imported {} credentials from {}", users.size(), file);
-        } catch (RetriableException alone) {
+        } catch (RetriableException e) {
             throw new IllegalStateException(file + " was not imported: the metadata quorum did not commit it within " + PATIENCE.toSeconds()
-                    + " s; start this node again when a majority of the voters is running", alone);
-        } catch (IOException | RuntimeException unusable) {
-            throw new IllegalStateException(file + " cannot be imported: " + unusable.getMessage() + "; remove it, and run 'millrace secure' again", unusable);
+                    + " s; start this node again when a majority of the voters is running", e);
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalStateException(file + " cannot be imported: " + e.getMessage() + "; remove it, and run 'millrace secure' again", e);
         }
     }
 
@@ -54,9 +54,9 @@ public final class FirstUsers {
             try {
                 metadata.decide(_ -> users);
                 return;
-            } catch (RetriableException notYet) {
+            } catch (RetriableException e) {
                 if (System.nanoTime() - began > PATIENCE.toNanos()) {
-                    throw notYet;
+                    throw e;
                 }
                 LockSupport.parkNanos(PAUSE.toNanos());
             }

@@ -61,8 +61,8 @@ public final class SaslLogin {
         try {
             byte[] answer = evaluate(token, nowMillis);
             return Optional.of(answer == null ? new byte[0] : answer);
-        } catch (SaslException | SaslAuthenticationException refused) {
-            fail(refused);
+        } catch (SaslException | SaslAuthenticationException e) {
+            fail(e);
             return Optional.empty();
         }
     }
@@ -79,10 +79,10 @@ public final class SaslLogin {
             boolean isDone = server == null;
             return new SaslAuthenticateResponse(response.setAuthBytes(answer == null ? new byte[0] : answer)
                     .setSessionLifetimeMs(isDone && expiresAt != Long.MAX_VALUE ? Math.max(0, expiresAt - nowMillis) : 0));
-        } catch (SaslException | SaslAuthenticationException refused) {
-            String told = refused instanceof SaslAuthenticationException ? refused.getMessage()
+        } catch (SaslException | SaslAuthenticationException e) {
+            String told = e instanceof SaslAuthenticationException ? e.getMessage()
                     : "Authentication failed during authentication due to invalid credentials with SASL mechanism " + mechanism;
-            fail(refused);
+            fail(e);
             return new SaslAuthenticateResponse(response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code()).setErrorMessage(told));
         }
     }
@@ -112,8 +112,8 @@ public final class SaslLogin {
     private void end() {
         try {
             server.dispose();
-        } catch (SaslException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (SaslException e) {
+            throw new IllegalStateException(e);
         } finally {
             server = null;
         }

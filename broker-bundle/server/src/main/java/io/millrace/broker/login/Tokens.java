@@ -54,13 +54,13 @@ public final class Tokens {
         try {
             validator.configure(BrokerSecurityConfigs.CONFIG_DEF.parse(given), MECHANISM,
                     List.of(new AppConfigurationEntry(OAuthBearerLoginModule.class.getName(), LoginModuleControlFlag.REQUIRED, Map.of())));
-        } catch (RuntimeException unusable) {
-            Throwable root = unusable;
+        } catch (RuntimeException e) {
+            Throwable root = e;
             while (root.getCause() != null) {
                 root = root.getCause();
             }
             throw new IllegalStateException(KEYS + "=" + url + ": the identity provider's keys cannot be used: " + root.getMessage() + "; correct the sasl.oauthbearer.* settings",
-                    unusable);
+                    e);
         }
     }
 
@@ -68,7 +68,7 @@ public final class Tokens {
     public Optional<KafkaPrincipal> principal(String token) {
         try {
             return Optional.of(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, validator.validate(token).principalName()));
-        } catch (JwtValidatorException invalid) {
+        } catch (JwtValidatorException _) {
             return Optional.empty();
         }
     }
@@ -100,9 +100,9 @@ public final class Tokens {
         private void look(OAuthBearerValidatorCallback callback) {
             try {
                 callback.token(validator.validate(callback.tokenValue()));
-            } catch (JwtValidatorException invalid) {
+            } catch (JwtValidatorException e) {
                 // The reason follows the token's claims, which are in braces.
-                String told = String.valueOf(invalid.getMessage());
+                String told = String.valueOf(e.getMessage());
                 int behind = told.lastIndexOf("}) rejected ");
                 reason.because("invalid token: " + told.substring(behind < 0 ? 0 : behind + 3));
                 callback.error("invalid_token", null, null);

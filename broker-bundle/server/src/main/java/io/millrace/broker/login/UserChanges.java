@@ -65,8 +65,8 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
         try {
             byUser.put(user, change.decide());
             results.put(user, null);
-        } catch (ApiException refused) {
-            results.put(user, refused);
+        } catch (ApiException e) {
+            results.put(user, e);
         }
     }
 
@@ -91,8 +91,8 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
             ScramFormatter formatter = new ScramFormatter(mechanism);
             return Users.record(mechanism, upsertion.name(), new ScramCredential(upsertion.salt(), formatter.storedKey(formatter.clientKey(upsertion.saltedPassword())),
                     formatter.serverKey(upsertion.saltedPassword()), upsertion.iterations()));
-        } catch (GeneralSecurityException | IllegalArgumentException wrong) {
-            throw new UnacceptableCredentialException("invalid salted password: " + wrong.getMessage());
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new UnacceptableCredentialException("invalid salted password: " + e.getMessage());
         }
     }
 
@@ -125,8 +125,8 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
         for (ScramMechanism mechanism : ScramMechanism.values()) {
             try {
                 records.add(Users.record(mechanism, user, new ScramFormatter(mechanism).generateCredential(password, Users.ITERATIONS)));
-            } catch (GeneralSecurityException missing) {
-                throw new IllegalStateException(missing);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException(e);
             }
         }
         return records;

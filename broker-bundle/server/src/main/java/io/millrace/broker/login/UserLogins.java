@@ -43,8 +43,8 @@ public record UserLogins(Users users, List<String> mechanisms, Optional<Long> li
         try {
             ScramMechanism scram = ScramMechanism.forMechanismName(mechanism);
             return new ScramSaslServer(scram, Map.of(), callbacks -> answer(scram, callbacks, reason));
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException(missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
     }
 

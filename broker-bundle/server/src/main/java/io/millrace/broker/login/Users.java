@@ -108,8 +108,8 @@ public final class Users {
                 ScramFormatter formatter = new ScramFormatter(mechanism);
                 byte[] salt = formatter.hmac(secret, user.getBytes(StandardCharsets.UTF_8));
                 return new ScramCredential(salt, formatter.secureRandomBytes(), formatter.secureRandomBytes(), ITERATIONS);
-            } catch (GeneralSecurityException missing) {
-                throw new IllegalStateException(missing);
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException(e);
             }
         });
     }
@@ -124,8 +124,8 @@ public final class Users {
         Arrays.stream(ScramMechanism.values()).map(mechanism -> credentials.get(mechanism.mechanismName() + " " + user)).filter(Objects::nonNull).forEach(all::writeBytes);
         try {
             return all.size() == 0 ? "" : HexFormat.of().formatHex(new ScramFormatter(ScramMechanism.SCRAM_SHA_256).hmac(secret, all.toByteArray()));
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException(missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -152,8 +152,8 @@ public final class Users {
                 }
             }
             return fits;
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException(missing);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -98,8 +98,8 @@ final class Entry {
     private KafkaPrincipal encrypted() throws IOException, RefusedException {
         try {
             return entrance.tls().principal(wire.tls.handshake());
-        } catch (SSLException refused) {
-            throw new RefusedException(TlsTrouble.told(refused));
+        } catch (SSLException e) {
+            throw new RefusedException(TlsTrouble.told(e));
         }
     }
 
@@ -125,7 +125,7 @@ final class Entry {
         if (call.header().apiKey() == ApiKeys.API_VERSIONS) {
             try {
                 send(call.header(), handlers.handle(call).await());
-            } catch (InterruptedException stopped) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
             return;

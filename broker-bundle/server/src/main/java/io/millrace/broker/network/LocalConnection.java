@@ -88,8 +88,8 @@ public final class LocalConnection {
                 // The caller blocks, so it needs no callback.
                 answer.begin(() -> { });
                 response = answer.await();
-            } catch (RuntimeException failure) {
-                response = handlers.failed(call, failure);
+            } catch (RuntimeException e) {
+                response = handlers.failed(call, e);
             }
             timer.answered(answer.waited());
             timer.throttled(TimeUnit.MILLISECONDS.toNanos(response.throttleTimeMs()));

@@ -123,8 +123,8 @@ final class Feed {
             if (diverging(leadership.log(), position) == null && position.offset() <= leadership.log().endOffset()) {
                 leadership.fetched(new FollowerFetch(follower.node(), follower.nodeEpoch(), position.offset(), progress.journaled()), progress.start());
             }
-        } catch (ApiException offline) {
-            LOG.debug("{}: {}", leadership.log().topicPartition(), offline.getMessage());
+        } catch (ApiException e) {
+            LOG.debug("{}: {}", leadership.log().topicPartition(), e.getMessage());
         }
     }
 
@@ -159,12 +159,12 @@ final class Feed {
                     }
                 });
             }
-        } catch (IOException gone) {
-            LOG.debug("replication to node {} stopped: {}", follower.node(), gone.toString());
-        } catch (InterruptedException stopped) {
+        } catch (IOException e) {
+            LOG.debug("replication to node {} stopped: {}", follower.node(), e.toString());
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException broken) {
-            LOG.error("replication to node {} failed, closing the connection", follower.node(), broken);
+        } catch (RuntimeException e) {
+            LOG.error("replication to node {} failed, closing the connection", follower.node(), e);
         } finally {
             stream.close();
         }
@@ -247,8 +247,8 @@ final class Feed {
                         throttle.sent(entry.getKey(), follower.node(), records.sizeInBytes(), now());
                     }
                 }
-            } catch (ApiException offline) {
-                LOG.warn("{}: cannot replicate to node {}: {}", leadership.log().topicPartition(), follower.node(), offline.getMessage());
+            } catch (ApiException e) {
+                LOG.warn("{}: cannot replicate to node {}: {}", leadership.log().topicPartition(), follower.node(), e.getMessage());
             }
         }
         return new Prepared(new Supply(sent + 1, parts), all, bytes);

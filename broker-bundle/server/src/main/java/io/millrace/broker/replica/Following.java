@@ -89,11 +89,11 @@ final class Following implements AutoCloseable {
                 while (true) {
                     take(connected.read(supplies));
                 }
-            } catch (IOException gone) {
-                LOG.debug("replication from leader {} disconnected: {}", leader, gone.toString());
+            } catch (IOException e) {
+                LOG.debug("replication from leader {} disconnected: {}", leader, e.toString());
                 pause();
-            } catch (RuntimeException broken) {
-                LOG.error("replication from leader {} failed, reconnecting", leader, broken);
+            } catch (RuntimeException e) {
+                LOG.error("replication from leader {} failed, reconnecting", leader, e);
                 pause();
             }
         }
@@ -117,7 +117,7 @@ final class Following implements AutoCloseable {
         }
         try {
             closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -148,9 +148,9 @@ final class Following implements AutoCloseable {
                 }
                 done.add(part.partition());
                 troubled.remove(part.partition());
-            } catch (KafkaException refused) {
+            } catch (KafkaException e) {
                 if (troubled.add(part.partition())) {
-                    LOG.warn("{}: cannot replicate from leader {}, will retry: {}", partition.log().topicPartition(), leader, refused.getMessage());
+                    LOG.warn("{}: cannot replicate from leader {}, will retry: {}", partition.log().topicPartition(), leader, e.getMessage());
                 }
                 later(part.partition(), AFTER_TROUBLE_MILLIS);
             }
@@ -180,7 +180,7 @@ final class Following implements AutoCloseable {
             try {
                 Thread.sleep(millis);
                 toReport(partition);
-            } catch (InterruptedException stopped) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });
@@ -206,7 +206,7 @@ final class Following implements AutoCloseable {
                 }
                 send(to, supply, partitions);
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -224,7 +224,7 @@ final class Following implements AutoCloseable {
                     reported = supply;
                 }
             }
-        } catch (IOException gone) {
+        } catch (IOException _) {
             // The receiver thread reconnects, and then all partitions are acknowledged again.
             to.close();
             synchronized (this) {

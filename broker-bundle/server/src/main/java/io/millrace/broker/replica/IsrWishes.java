@@ -47,11 +47,11 @@ final class IsrWishes implements AutoCloseable {
             while (!closing.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
                 try {
                     look();
-                } catch (RuntimeException failed) {
-                    LOG.error("ISR check failed, will retry: {}", failed.getMessage(), failed);
+                } catch (RuntimeException e) {
+                    LOG.error("ISR check failed, will retry: {}", e.getMessage(), e);
                 }
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -74,8 +74,8 @@ final class IsrWishes implements AutoCloseable {
                 images.commit(now, records);
                 LOG.warn("{}: this node's disk accepts no writes; leadership moved to another node", leadership.log().topicPartition());
             }
-        } catch (ImageChangedException | KafkaException later) {
-            LOG.debug("{}: cannot move leadership now, will retry: {}", leadership.log().topicPartition(), later.toString());
+        } catch (ImageChangedException | KafkaException e) {
+            LOG.debug("{}: cannot move leadership now, will retry: {}", leadership.log().topicPartition(), e.toString());
         }
     }
 
@@ -94,10 +94,10 @@ final class IsrWishes implements AutoCloseable {
                     images.commit(now, records);
                 }
                 return answers;
-            } catch (ImageChangedException again) {
-                LOG.trace("{}", again.getMessage());
-            } catch (KafkaException unknown) {
-                LOG.warn("ISR change for {} partitions was not confirmed by the metadata quorum: {}", wishes.size(), unknown.getMessage());
+            } catch (ImageChangedException e) {
+                LOG.trace("{}", e.getMessage());
+            } catch (KafkaException e) {
+                LOG.warn("ISR change for {} partitions was not confirmed by the metadata quorum: {}", wishes.size(), e.getMessage());
                 wishes.forEach(wish -> answers.put(wish, Errors.REQUEST_TIMED_OUT));
                 return answers;
             }

@@ -180,8 +180,8 @@ final class Leadership implements Commitment {
                 throw new NotLeaderOrFollowerException(log.topicPartition() + ": leadership was lost, so it is unknown whether records were committed before offset "
                         + offset);
             }
-        } catch (ExecutionException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
         }
     }
 

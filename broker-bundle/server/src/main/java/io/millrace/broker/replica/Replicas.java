@@ -185,7 +185,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         try {
             long newest = log.maxTimestamp().map(found -> found.timestamp).orElse(0L);
             return MissedTombstones.mayHaveExpired(newest, Long.parseLong(log.config().get("delete.retention.ms")), System.currentTimeMillis());
-        } catch (KafkaException unreadable) {
+        } catch (KafkaException _) {
             return true;
         }
     }

@@ -72,11 +72,11 @@ public final class StaticThrottleRates implements AutoCloseable {
     private void write() {
         try {
             metadata.decide(this::changes);
-        } catch (RuntimeException failed) {
-            LOG.debug("cannot publish the replication throttle rates, will retry: {}", failed.toString());
+        } catch (RuntimeException e) {
+            LOG.debug("cannot publish the replication throttle rates, will retry: {}", e.toString());
             try {
                 closed.await(1, TimeUnit.SECONDS);
-            } catch (InterruptedException stopped) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
             }

@@ -61,9 +61,9 @@ public final class TlsChannel implements ByteChannel {
                 }
             }
             return engine.getSession();
-        } catch (SSLException refused) {
+        } catch (SSLException e) {
             tellWhy();
-            throw refused;
+            throw e;
         }
     }
 

@@ -72,8 +72,8 @@ public record TlsFiles(Map<String, String> settings) {
         kafkas.keySet().retainAll(known.names());
         try {
             return known.parse(kafkas);
-        } catch (ConfigException wrong) {
-            throw new IllegalStateException(wrong.getMessage() + "; correct it in millrace.properties");
+        } catch (ConfigException e) {
+            throw new IllegalStateException(e.getMessage() + "; correct it in millrace.properties");
         }
     }
 
@@ -97,8 +97,8 @@ public record TlsFiles(Map<String, String> settings) {
                 throw new IllegalStateException(key + "=" + settings.get(key) + " is not a PEM file; for key stores use ssl.keystore.location and ssl.truststore.location");
             }
             return text;
-        } catch (IOException unreadable) {
-            throw new IllegalStateException(key + "=" + settings.get(key) + " cannot be read: " + unreadable + "; give this user permission to read it", unreadable);
+        } catch (IOException e) {
+            throw new IllegalStateException(key + "=" + settings.get(key) + " cannot be read: " + e + "; give this user permission to read it", e);
         }
     }
 
@@ -109,8 +109,8 @@ public record TlsFiles(Map<String, String> settings) {
                 throw new IllegalStateException(key + "=" + settings.get(key) + ": file " + file + " does not exist; correct the path");
             }
             return file;
-        } catch (InvalidPathException wrong) {
-            throw new IllegalStateException(key + "=" + settings.get(key) + " is not a valid path: " + wrong.getReason());
+        } catch (InvalidPathException e) {
+            throw new IllegalStateException(key + "=" + settings.get(key) + " is not a valid path: " + e.getReason());
         }
     }
 
@@ -120,8 +120,8 @@ public record TlsFiles(Map<String, String> settings) {
             Path file = Path.of(settings.get(key));
             try {
                 return Stream.of(file + " " + Files.getLastModifiedTime(file) + " " + Files.size(file));
-            } catch (IOException gone) {
-                return Stream.of(file + " " + gone);
+            } catch (IOException e) {
+                return Stream.of(file + " " + e);
             }
         }).collect(Collectors.joining("\n"));
     }

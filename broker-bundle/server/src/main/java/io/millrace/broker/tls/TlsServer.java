@@ -56,9 +56,9 @@ public final class TlsServer {
         this.files = files;
         try {
             this.names = SslPrincipalMapper.fromRules(nameRules.isBlank() ? "DEFAULT" : nameRules);
-        } catch (RuntimeException wrong) {
-            throw new IllegalStateException("ssl.principal.mapping.rules=" + nameRules + ": " + wrong.getMessage()
-                    + "; use comma-separated rules such as RULE:^CN=([^,]+).*$/$1/ and DEFAULT", wrong);
+        } catch (RuntimeException e) {
+            throw new IllegalStateException("ssl.principal.mapping.rules=" + nameRules + ": " + e.getMessage()
+                    + "; use comma-separated rules such as RULE:^CN=([^,]+).*$/$1/ and DEFAULT", e);
         }
         this.state = files.state();
         this.looked = System.nanoTime();
@@ -85,12 +85,12 @@ public final class TlsServer {
                 }
             }
             return new Loaded(factory, expires, List.copyOf(hosts));
-        } catch (KafkaException | GeneralSecurityException unusable) {
-            Throwable root = unusable;
+        } catch (KafkaException | GeneralSecurityException e) {
+            Throwable root = e;
             while (root.getCause() != null) {
                 root = root.getCause();
             }
-            throw new IllegalStateException("the keys for TLS cannot be used: " + root.getMessage() + "; check the files and passwords in the ssl.* settings", unusable);
+            throw new IllegalStateException("the keys for TLS cannot be used: " + root.getMessage() + "; check the files and passwords in the ssl.* settings", e);
         }
     }
 
@@ -104,9 +104,9 @@ public final class TlsServer {
                         loaded = replacement();
                         rejection = null;
                         LOG.info("reloaded the keys for TLS; new connections use the certificate that expires at {}", loaded.expires);
-                    } catch (IllegalStateException unusable) {
-                        rejection = unusable.getMessage();
-                        LOG.error("{}; the previous certificate stays in use", unusable.getMessage());
+                    } catch (IllegalStateException e) {
+                        rejection = e.getMessage();
+                        LOG.error("{}; the previous certificate stays in use", e.getMessage());
                     }
                 }
                 looked = System.nanoTime();
@@ -158,7 +158,7 @@ public final class TlsServer {
     public KafkaPrincipal principal(SSLSession session) throws IOException {
         try {
             return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, names.getName(session.getPeerPrincipal().getName()));
-        } catch (SSLPeerUnverifiedException without) {
+        } catch (SSLPeerUnverifiedException _) {
             return KafkaPrincipal.ANONYMOUS;
         }
     }

@@ -61,8 +61,8 @@ final class OtherCoordinators {
                     new AddPartitionsToTxnRequestData().setTransactions(transactions), adds ? ADD_VERSION : VERIFY_VERSION));
             Errors all = Errors.forCode(response.data().errorCode());
             return all == Errors.NONE ? response.errors().getOrDefault(id, Map.of()) : same(entering, all);
-        } catch (IOException unanswered) {
-            LOG.debug("transaction {}: node {} does not respond: {}", id, node, unanswered.toString());
+        } catch (IOException e) {
+            LOG.debug("transaction {}: node {} does not respond: {}", id, node, e.toString());
             return same(entering, Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }
@@ -82,8 +82,8 @@ final class OtherCoordinators {
             WriteTxnMarkersResponse response = (WriteTxnMarkersResponse) brokers.ask(node,
                     new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData().setMarkers(List.of(marker))).build(ApiKeys.WRITE_TXN_MARKERS.latestVersion()));
             return response.errorsByProducerId().getOrDefault(producerId, same(ended, Errors.UNKNOWN_SERVER_ERROR));
-        } catch (IOException unanswered) {
-            LOG.debug("node {} does not respond to WriteTxnMarkers: {}", node, unanswered.toString());
+        } catch (IOException e) {
+            LOG.debug("node {} does not respond to WriteTxnMarkers: {}", node, e.toString());
             return same(ended, Errors.NETWORK_EXCEPTION);
         }
     }

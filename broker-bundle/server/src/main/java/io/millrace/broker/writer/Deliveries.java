@@ -117,8 +117,8 @@ final class Deliveries {
             try {
                 nodes.check(leader, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, requests.transactionalId(), ApiKeys.PRODUCE);
                 nodes.check(leader, AclOperation.WRITE, ResourceType.TOPIC, topic, ApiKeys.PRODUCE);
-            } catch (ApiException refused) {
-                denied.put(topic, failed(Errors.forException(refused), refused.getMessage()));
+            } catch (ApiException e) {
+                denied.put(topic, failed(Errors.forException(e), e.getMessage()));
             }
         }
         List<Delivery> allowed = together.stream().filter(delivery -> !denied.containsKey(delivery.partition().topic())).toList();
@@ -130,12 +130,12 @@ final class Deliveries {
         ProduceRequest request = requests.append(together.stream().map(Delivery::batch).toList());
         try {
             return requests.appended(together.stream().map(Delivery::batch).toList(), (ProduceResponse) nodes.ask(leader, request));
-        } catch (IOException unanswered) {
-            LOG.debug("{}: node {} does not respond: {}", requests.transactionalId(), leader, unanswered.toString());
-            return same(together, nodes.exists(together.getFirst().partition()) ? Errors.NETWORK_EXCEPTION : Errors.UNKNOWN_TOPIC_OR_PARTITION, unanswered.getMessage());
-        } catch (InterruptedException | RuntimeException broken) {
-            LOG.error("{}: cannot send batches to node {}", requests.transactionalId(), leader, broken);
-            return same(together, Errors.UNKNOWN_SERVER_ERROR, broken.toString());
+        } catch (IOException e) {
+            LOG.debug("{}: node {} does not respond: {}", requests.transactionalId(), leader, e.toString());
+            return same(together, nodes.exists(together.getFirst().partition()) ? Errors.NETWORK_EXCEPTION : Errors.UNKNOWN_TOPIC_OR_PARTITION, e.getMessage());
+        } catch (InterruptedException | RuntimeException e) {
+            LOG.error("{}: cannot send batches to node {}", requests.transactionalId(), leader, e);
+            return same(together, Errors.UNKNOWN_SERVER_ERROR, e.toString());
         }
     }
 

@@ -104,11 +104,11 @@ final class LocalWriter implements LogWriter {
                 try {
                     order.serve(connection, () -> closed);
                     served.add(order);
-                } catch (RuntimeException broken) {
-                    fail(order, broken);
+                } catch (RuntimeException e) {
+                    fail(order, e);
                 }
             }
-        } catch (InterruptedException nobodyDoesThat) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -120,11 +120,11 @@ final class LocalWriter implements LogWriter {
                 try {
                     order.answer();
                     unanswered.remove(order);
-                } catch (RuntimeException broken) {
-                    fail(order, broken);
+                } catch (RuntimeException e) {
+                    fail(order, e);
                 }
             }
-        } catch (InterruptedException nobodyDoesThat) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

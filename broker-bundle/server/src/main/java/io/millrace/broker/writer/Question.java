@@ -46,8 +46,8 @@ final class Question<T> implements Order<T> {
     void read(AbstractResponse response) {
         try {
             result.complete(reading.apply(response));
-        } catch (RuntimeException refused) {
-            result.completeExceptionally(refused);
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e);
         }
     }
 }

@@ -100,12 +100,12 @@ final class SpreadWriter implements LogWriter {
                 int node = whom.get();
                 rights.forEach(right -> nodes.check(node, right.wish(), right.type(), right.resource(), question.request().apiKey()));
                 question.read(nodes.ask(node, question.request()));
-            } catch (IOException noAnswer) {
-                refuse(question.result(), Errors.NETWORK_EXCEPTION, noAnswer.getMessage());
-            } catch (ApiException refused) {
-                refuse(question.result(), Errors.forException(refused), refused.getMessage());
-            } catch (InterruptedException | RuntimeException broken) {
-                refuse(question.result(), Errors.UNKNOWN_SERVER_ERROR, broken.toString());
+            } catch (IOException e) {
+                refuse(question.result(), Errors.NETWORK_EXCEPTION, e.getMessage());
+            } catch (ApiException e) {
+                refuse(question.result(), Errors.forException(e), e.getMessage());
+            } catch (InterruptedException | RuntimeException e) {
+                refuse(question.result(), Errors.UNKNOWN_SERVER_ERROR, e.toString());
             }
         });
         return kept(question.result());

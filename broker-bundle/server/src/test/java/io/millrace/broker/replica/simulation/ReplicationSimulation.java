@@ -19,8 +19,8 @@ public final class ReplicationSimulation {
         try {
             new SimulatedCluster(seed, defect, trace).run();
             return Optional.empty();
-        } catch (Violation found) {
-            return Optional.of(found);
+        } catch (Violation e) {
+            return Optional.of(e);
         }
     }
 
