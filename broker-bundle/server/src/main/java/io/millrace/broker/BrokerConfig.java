@@ -171,7 +171,7 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
 
     /** What a listener's clients are told. @param bound what was listened on, with the real port */
     static HostPort advertised(ClientListener listener, InetSocketAddress bound) {
-        return listener.told().orElseGet(() -> new HostPort(bound.getAddress().isAnyLocalAddress() ? hostName() : listener.bind().toldHost(), bound.getPort()));
+        return listener.advertised().orElseGet(() -> new HostPort(bound.getAddress().isAnyLocalAddress() ? hostName() : listener.bind().toldHost(), bound.getPort()));
     }
 
     /**
@@ -218,7 +218,7 @@ public record BrokerConfig(Path data, Map<String, String> values, Set<String> se
     DelegationTokens delegationTokens() {
         number("delegation.token.max.lifetime.ms", 1, Long.MAX_VALUE);
         number("delegation.token.expiry.time.ms", 1, Long.MAX_VALUE);
-        return DelegationTokens.by(values);
+        return DelegationTokens.fromSettings(values);
     }
 
     LogStoreConfig logs(NodeSettings settings) {

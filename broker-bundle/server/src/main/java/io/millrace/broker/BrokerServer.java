@@ -19,7 +19,7 @@ import io.millrace.broker.coordinator.CoordinatorSettings;
 import io.millrace.broker.handler.DescribeQuorum;
 import io.millrace.broker.handler.Handlers;
 import io.millrace.broker.handler.UnregisterBroker;
-import io.millrace.broker.interbroker.Visitors;
+import io.millrace.broker.interbroker.InterBrokerClients;
 import io.millrace.broker.local.Coordinators;
 import io.millrace.broker.local.InProcessMembers;
 import io.millrace.broker.local.LocalPartitions;
@@ -27,7 +27,7 @@ import io.millrace.broker.local.SharedCluster;
 import io.millrace.broker.log.LogDirs;
 import io.millrace.broker.log.LogStore;
 import io.millrace.broker.log.clean.LogCleaner;
-import io.millrace.broker.login.FirstUsers;
+import io.millrace.broker.login.InitialUsers;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.NodeImage.Address;
 import io.millrace.broker.monitor.BrokerMeters;
@@ -148,14 +148,14 @@ public final class BrokerServer implements Broker, AutoCloseable {
             HostPort told = BrokerConfig.advertised(clients.getFirst(), listener.address());
             Node self = new Node(folder.nodeId(), told.host(), told.port());
             checkAlone(security, Optional.ofNullable(last).map(_ -> "data directory " + config.data().toAbsolutePath() + " belongs to a node of a multi-node cluster"));
-            PeerServer peers = opened(parts, PeerServer.bind(config.listenForNodes(listener.address(), last, security.nodes().isSecured())));
+            PeerServer peers = opened(parts, PeerServer.bind(config.listenForNodes(listener.address(), last, security.peerAuthenticator().isSecured())));
             HostPort toNodes = config.toldToNodes(peers.address(), told);
             NodeIdentity place = new NodeIdentity(folder.clusterId(), self.id(), folder.quorum(), addresses(clients, outer), toNodes.toString(), dirs.registry()::ids,
-                    storage, security.nodes());
+                    storage, security.peerAuthenticator());
             ClusterMetadata metadata;
             Cluster cluster;
             if (rejoins) {
-                joining.set(Rejoin.request(folder.quorum(), folder.clusterId(), config.join(), security.nodes()));
+                joining.set(Rejoin.request(folder.quorum(), folder.clusterId(), config.join(), security.peerAuthenticator()));
             }
             if (joining.get() != null) {
                 joining.get().lineage().write(config.data());
@@ -167,12 +167,12 @@ public final class BrokerServer implements Broker, AutoCloseable {
                 if (last == null) {
                     ClusterMetadata.refuseFormerReleases(folder.metadataJournal());
                 }
-                peers.accept(cluster, security.nodes());
+                peers.accept(cluster, security.peerAuthenticator());
                 if (joining.get() == null && !cluster.knowsMembers()) {
                     // The first attempt was refused, or interrupted.
-                    config.join().ifPresent(join -> joining.set(ClusterJoin.request(join, security.nodes())));
+                    config.join().ifPresent(join -> joining.set(ClusterJoin.request(join, security.peerAuthenticator())));
                 }
-                try (StartupRedirector _ = new StartupRedirector(listener::poll, security.entrance(clients.getFirst(), cluster::joinAddress).tls(), place.peerAddress(), () -> cluster.missingMajority().isPresent())) {
+                try (StartupRedirector _ = new StartupRedirector(listener::poll, security.listenerSecurity(clients.getFirst(), cluster::joinAddress).tls(), place.peerAddress(), () -> cluster.missingMajority().isPresent())) {
                     cluster.register(joining.get() == null ? List.of() : joining.get().seeds(), config.join());
                 }
             } else {
@@ -189,27 +189,27 @@ public final class BrokerServer implements Broker, AutoCloseable {
             SharedCluster shared = opened(parts, new SharedCluster(metadata, cluster::mayLead));
             metadata.leadWhile(cluster::mayLead);
             cluster.onLeaseChange(shared::changed);
-            cluster.onBootstrap(shared::kept);
-            Brokers others = new NodeClients(metadata, security.nodes().isSecured() ? node -> KafkaConnection.over(cluster.connectKafka(node.id(), KafkaPreamble.NODE)) : NodeClients::connectPlaintext);
+            cluster.onBootstrap(shared::initialRoleRecords);
+            Brokers others = new NodeClients(metadata, security.peerAuthenticator().isSecured() ? node -> KafkaConnection.over(cluster.connectKafka(node.id(), KafkaPreamble.NODE)) : NodeClients::connectPlaintext);
             Coordinators coordinators = opened(parts, Coordinators.start(metadata, others, clock, CoordinatorSettings.of(config.values())));
             InProcessMembers members = opened(parts, new InProcessMembers(metadata, coordinators));
             opened(parts, StaticThrottleRates.publish(metadata));
             metadata.follow(now -> coordinators.verifyPartitions(Boolean.parseBoolean(now.value("transaction.partition.verification.enable"))));
-            FirstUsers.enter(config.data(), metadata);
-            Handlers handlers = Handlers.of(metadata, config.cameOut(clients.getFirst(), listener.address(), ListenerFacts.of(clients, outer, security), toNodes,
+            InitialUsers.importFile(config.data(), metadata);
+            Handlers handlers = Handlers.of(metadata, config.cameOut(clients.getFirst(), listener.address(), EffectiveListenerSettings.of(clients, outer, security), toNodes,
                     self.id(), dirs), coordinators.transactions(),
                     Stream.concat(coordinators.handlers().stream(), Stream.of(new DescribeQuorum(self.id(), cluster::quorum, others),
                             new UnregisterBroker(metadata, cluster::removeFromQuorum, cluster::missingMajority))).toList(), security.authorizer());
             Quotas quotas = new Quotas(() -> metadata.image().quotas(), config.quotaWindows());
             for (int i = 0; i < clients.size(); i++) {
                 HostPort toThese = BrokerConfig.advertised(clients.get(i), outer.get(i).address());
-                outer.get(i).accept(Endpoint.advertised(clients.get(i).name(), new Node(self.id(), toThese.host(), toThese.port())), security.entrance(clients.get(i), cluster::joinAddress),
+                outer.get(i).accept(Endpoint.advertised(clients.get(i).name(), new Node(self.id(), toThese.host(), toThese.port())), security.listenerSecurity(clients.get(i), cluster::joinAddress),
                         handlers, quotas);
             }
             Node here = new Node(self.id(), internal.address().getAddress().getHostAddress(), internal.address().getPort());
-            internal.accept(Endpoint.internal(here, security.nodes().isSecured() ? id -> Optional.of(new Node(id, here.host(), cluster.interBroker().port(id))) : null),
-                    security.entranceOfProcess(), handlers, quotas);
-            cluster.enableInterBroker(() -> new Visitors(cluster, self.id(), internal, security.platform(), security.callers()));
+            internal.accept(Endpoint.internal(here, security.peerAuthenticator().isSecured() ? id -> Optional.of(new Node(id, here.host(), cluster.interBroker().port(id))) : null),
+                    security.inProcessSecurity(), handlers, quotas);
+            cluster.enableInterBroker(() -> new InterBrokerClients(cluster, self.id(), internal, security.platformLogins(), security.callers()));
             LocalWriters writers = opened(parts, new LocalWriters(metadata, internal.endpoint(), handlers, quotas, security.callers(), others,
                     coordinators::groupPartition, coordinators::transactionPartition));
             security.auditTopic(metadata, text(internal.endpoint().node())).ifPresent(parts::push);
@@ -218,7 +218,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
                     : null;
             metadata.follow(new CleanerSettings(Optional.ofNullable(cleaner)));
             if (last == null && joining.get() == null) {
-                peers.accept(security.isClosed() && !security.nodes().isSecured() ? new RejectingHost() : cluster, security.nodes());
+                peers.accept(security.isSecured() && !security.peerAuthenticator().isSecured() ? new RejectingHost() : cluster, security.peerAuthenticator());
             }
             LOG.info("node {} of cluster {} listens on {}; {} topics, ready after {} ms", self.id(), metadata.clusterId(),
                     outer.stream().map(one -> one.endpoint().listener() + "://" + text(one.endpoint().node())).collect(Collectors.joining(", ")),
@@ -236,7 +236,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
 
     /** @param others what says that there are some */
     private static void checkAlone(Security security, Optional<String> others) {
-        if (security.isClosed() && !security.nodes().isSecured() && others.isPresent()) {
+        if (security.isSecured() && !security.peerAuthenticator().isSecured() && others.isPresent()) {
             throw new IllegalStateException(others.get() + ": this node is secured, but has no certificate with which to authenticate to other nodes;"
                     + " create one with 'millrace secure --node HOST --out DIR' where the cluster was secured, or set ssl.certificate and ssl.key");
         }
@@ -269,8 +269,8 @@ public final class BrokerServer implements Broker, AutoCloseable {
         if (config.join().isEmpty()) {
             return new DataFolder.Identity(Uuid.randomUuid().toString(), config.nodeId(), false);
         }
-        security.checkName(config.hostToNodes(first));
-        ClusterJoin asked = ClusterJoin.request(config.join().get(), security.nodes());
+        security.checkCertificateHost(config.hostToNodes(first));
+        ClusterJoin asked = ClusterJoin.request(config.join().get(), security.peerAuthenticator());
         joining.set(asked);
         return new DataFolder.Identity(asked.lineage().clusterId(), config.givenNodeId().orElse(asked.node()), true);
     }
@@ -287,7 +287,7 @@ public final class BrokerServer implements Broker, AutoCloseable {
 
     /** For the node's other doors. */
     public Access access() {
-        return new OtherDoors(security, metadata);
+        return new BrokerAccess(security, metadata);
     }
 
     @Override

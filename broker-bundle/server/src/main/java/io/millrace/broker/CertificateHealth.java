@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Reports listener certificates that have expired or expire within 30 days, and rejected certificate files. */
 record CertificateHealth(Map<ClientListener, TlsServer> listeners, InstantSource clock) implements HealthCheck {
 
-    private static final Duration SOON = Duration.ofDays(30);
+    private static final Duration WARNING_PERIOD = Duration.ofDays(30);
 
     @Override
     public List<Finding> findings() {
@@ -24,10 +24,10 @@ record CertificateHealth(Map<ClientListener, TlsServer> listeners, InstantSource
 
     private List<Finding> expiring() {
         Instant now = clock.instant();
-        return listeners.entrySet().stream().filter(listener -> listener.getValue().expires().isBefore(now.plus(SOON))).map(listener -> {
+        return listeners.entrySet().stream().filter(listener -> listener.getValue().expires().isBefore(now.plus(WARNING_PERIOD))).map(listener -> {
             Instant expires = listener.getValue().expires();
-            boolean isOver = expires.isBefore(now);
-            return new Finding("certificate", listener.getKey().name(), isOver ? State.FAILED : State.DEGRADED, (isOver ? "expired at " : "expires at ") + expires
+            boolean isExpired = expires.isBefore(now);
+            return new Finding("certificate", listener.getKey().name(), isExpired ? State.FAILED : State.DEGRADED, (isExpired ? "expired at " : "expires at ") + expires
                     + ", and clients reject an expired certificate; replace it, with 'millrace secure --renew' if that command created it");
         }).toList();
     }

@@ -25,12 +25,12 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
 
     @Override
     public Integer call() throws IOException {
-        try (DataFolder folder = DataFolder.ofStoppedNode(data)) {
-            out.accept("Node " + folder.nodeId() + " of cluster " + folder.clusterId());
+        try (DataFolder directory = DataFolder.ofStoppedNode(data)) {
+            out.accept("Node " + directory.nodeId() + " of cluster " + directory.clusterId());
             if (rejoin) {
-                rejoin(folder);
+                rejoin(directory);
             } else {
-                recover(Recovery.of(folder.quorum(), folder.clusterId()));
+                recover(Recovery.of(directory.quorum(), directory.clusterId()));
             }
         }
         if (!force) {
@@ -65,7 +65,7 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
         out.accept("Its metadata ends at term " + copy.lastTerm() + ", index " + copy.lastIndex()
                 + (copy.isIncomplete() ? ", and is damaged: it may lack changes that this node once had." : "."));
         out.accept("Recover only one survivor: the one with the highest term and, among those, the highest index.");
-        recovery.exclusion().ifPresent(why -> out.accept("Warning: " + why));
+        recovery.exclusion().ifPresent(reason -> out.accept("Warning: " + reason));
         out.accept("To be fenced: " + (recovery.others().isEmpty() ? "no other node" : names(recovery.others())));
         out.accept("");
         out.accept("""
@@ -89,8 +89,8 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
                 .collect(Collectors.joining(", "));
     }
 
-    private void rejoin(DataFolder folder) throws IOException {
-        if (!Rejoin.isPossible(folder.quorum())) {
+    private void rejoin(DataFolder directory) throws IOException {
+        if (!Rejoin.isPossible(directory.quorum())) {
             throw new IOException("this node was never part of a multi-node cluster; to join one, start it with an empty data directory and --join");
         }
         out.accept("""
@@ -101,7 +101,7 @@ public record RecoveryCommand(Path data, boolean rejoin, boolean force, Consumer
                   - Topics that the cluster does not know: their logs are set aside.""");
         if (force) {
             out.accept("");
-            Rejoin.prepare(folder.quorum(), System.currentTimeMillis())
+            Rejoin.prepare(directory.quorum(), System.currentTimeMillis())
                     .ifPresent(backup -> out.accept("Its former metadata is in " + backup + "."));
             out.accept("Next: start this node with --join and the address of a running node.");
         }

@@ -4,19 +4,19 @@ import io.millrace.api.health.HealthCheck;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.audit.AuditTopic;
-import io.millrace.broker.delegation.TokenLogins;
+import io.millrace.broker.delegation.DelegationTokenLogins;
 import io.millrace.broker.login.PlatformLogins;
 import io.millrace.broker.login.RemotePrincipal;
-import io.millrace.broker.login.Tokens;
+import io.millrace.broker.login.OAuthTokens;
 import io.millrace.broker.login.UserLogins;
 import io.millrace.broker.login.Users;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.network.Entrance;
-import io.millrace.broker.network.Entrance.Callers;
+import io.millrace.broker.network.ListenerSecurity;
+import io.millrace.broker.network.ListenerSecurity.Callers;
 import io.millrace.broker.peer.NodeCertificates;
 import io.millrace.broker.peer.PeerAuthenticator;
-import io.millrace.broker.tls.FollowingContext;
+import io.millrace.broker.tls.ReloadingSslContext;
 import io.millrace.broker.tls.TlsFiles;
 import io.millrace.broker.tls.TlsServer;
 import java.time.InstantSource;
@@ -50,7 +50,7 @@ final class Security {
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
     private static final String AUDIT_TOPIC = "audit.log.topic";
     private static final String AUTHORIZER = "authorizer.class.name";
-    private static final String OF_TOKENS = "sasl.oauthbearer.";
+    private static final String OAUTH_PREFIX = "sasl.oauthbearer.";
     private static final String SUPER_USERS = "super.users";
     private static final String MECHANISMS = "sasl.enabled.mechanisms";
     private static final Set<String> AUTHORIZERS = Set.of("org.apache.kafka.metadata.authorizer.StandardAuthorizer", "kafka.security.authorizer.AclAuthorizer");
@@ -58,15 +58,15 @@ final class Security {
     private final BrokerConfig config;
     private final Map<ClientListener, TlsServer> tls = new LinkedHashMap<>();
     private final Optional<Authorizer> authorizer;
-    private final PeerAuthenticator nodes;
+    private final PeerAuthenticator peerAuthenticator;
     private final Users users;
     /** Null if the node is unsecured. */
-    private final PlatformLogins platform;
+    private final PlatformLogins platformLogins;
     /** Null unless OAUTHBEARER is enabled. */
-    private final Tokens tokens;
-    private final TokenLogins delegated;
+    private final OAuthTokens oauthTokens;
+    private final DelegationTokenLogins delegationTokenLogins;
     /** Created lazily. Guarded by {@code this}. */
-    private SSLContext encryption;
+    private SSLContext sslContext;
 
     /**
      * @param image not called until clients connect
@@ -74,28 +74,28 @@ final class Security {
      */
     Security(BrokerConfig config, List<ClientListener> listeners, Supplier<ClusterImage> image) {
         this.config = config;
-        boolean hasRules = hasRules(config, listeners);
-        boolean isClosed = hasRules || listeners.stream().anyMatch(listener -> listener.isAuthenticated(config));
-        this.authorizer = hasRules ? Optional.of(new Authorizer(image, superUsers(), config.getBoolean("allow.everyone.if.no.acl.found"))) : Optional.empty();
-        this.platform = isClosed ? new PlatformLogins() : null;
-        this.users = isClosed ? new Users(image) : null;
-        this.delegated = new TokenLogins(config.delegationTokens(), image, InstantSource.system());
-        this.nodes = isClosed && hasCertificate() ? new NodeCertificates(() -> new TlsServer(new TlsFiles(settingsOfNodes()), ""),
+        boolean usesAcls = usesAcls(config, listeners);
+        boolean isSecured = usesAcls || listeners.stream().anyMatch(listener -> listener.isAuthenticated(config));
+        this.authorizer = usesAcls ? Optional.of(new Authorizer(image, superUsers(), config.getBoolean("allow.everyone.if.no.acl.found"))) : Optional.empty();
+        this.platformLogins = isSecured ? new PlatformLogins() : null;
+        this.users = isSecured ? new Users(image) : null;
+        this.delegationTokenLogins = new DelegationTokenLogins(config.delegationTokens(), image, InstantSource.system());
+        this.peerAuthenticator = isSecured && hasCertificate() ? new NodeCertificates(() -> new TlsServer(new TlsFiles(peerTlsSettings()), ""),
                 List.of(config.get("cluster.ssl.names").strip().split("\\s*,\\s*")), config.getBoolean("cluster.ssl.required")) : PeerAuthenticator.NONE;
-        listeners.stream().filter(ClientListener::isEncrypted).forEach(listener -> tls.put(listener, encrypted(listener)));
-        boolean hasTokens = listeners.stream().filter(ClientListener::hasLogins).flatMap(listener -> mechanisms(listener).stream()).toList().contains(Tokens.MECHANISM);
-        this.tokens = hasTokens ? new Tokens(config.values().entrySet().stream().filter(setting -> setting.getKey().startsWith(OF_TOKENS))
+        listeners.stream().filter(ClientListener::isEncrypted).forEach(listener -> tls.put(listener, createTlsServer(listener)));
+        boolean usesOAuth = listeners.stream().filter(ClientListener::usesSasl).flatMap(listener -> mechanisms(listener).stream()).toList().contains(OAuthTokens.MECHANISM);
+        this.oauthTokens = usesOAuth ? new OAuthTokens(config.values().entrySet().stream().filter(setting -> setting.getKey().startsWith(OAUTH_PREFIX))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))) : null;
-        SecuredMarker.reconcile(config, isClosed);
+        SecuredMarker.reconcile(config, isSecured);
     }
 
-    private static boolean hasRules(BrokerConfig config, List<ClientListener> listeners) {
-        String named = config.get(AUTHORIZER);
-        if (!named.isBlank() && !AUTHORIZERS.contains(named)) {
-            throw new IllegalStateException(AUTHORIZER + "=" + named + " is not supported; remove the setting to use the built-in authorizer, which behaves like Kafka's StandardAuthorizer");
+    private static boolean usesAcls(BrokerConfig config, List<ClientListener> listeners) {
+        String className = config.get(AUTHORIZER);
+        if (!className.isBlank() && !AUTHORIZERS.contains(className)) {
+            throw new IllegalStateException(AUTHORIZER + "=" + className + " is not supported; remove the setting to use the built-in authorizer, which behaves like Kafka's StandardAuthorizer");
         }
         // As in Kafka, an explicitly empty value disables the authorizer.
-        return !named.isBlank() || !config.set().contains(AUTHORIZER) && listeners.stream().anyMatch(listener -> listener.isAuthenticated(config));
+        return !className.isBlank() || !config.set().contains(AUTHORIZER) && listeners.stream().anyMatch(listener -> listener.isAuthenticated(config));
     }
 
     private Set<String> superUsers() {
@@ -112,7 +112,7 @@ final class Security {
         return all;
     }
 
-    private TlsServer encrypted(ClientListener listener) {
+    private TlsServer createTlsServer(ClientListener listener) {
         Map<String, String> settings = new HashMap<>(tlsSettings(key -> listener.setting(config, key)));
         settings.put(ClientListener.CLIENT_AUTH, listener.clientAuth(config));
         if (!listener.clientAuth(config).equals(listener.setting(config, ClientListener.CLIENT_AUTH))) {
@@ -138,11 +138,11 @@ final class Security {
      * The CA certificate follows this node's certificate in the same file. That CA also signs the other nodes'
      * certificates.
      */
-    private Map<String, String> settingsOfNodes() {
+    private Map<String, String> peerTlsSettings() {
         Map<String, String> settings = new HashMap<>(tlsSettings(config::get));
-        String authority = config.get("cluster.ssl.ca").isBlank() ? config.get("ssl.certificate") : config.get("cluster.ssl.ca");
-        if (!authority.isBlank()) {
-            settings.put("ssl.ca", authority);
+        String ca = config.get("cluster.ssl.ca").isBlank() ? config.get("ssl.certificate") : config.get("cluster.ssl.ca");
+        if (!ca.isBlank()) {
+            settings.put("ssl.ca", ca);
         }
         settings.put("ssl.client.auth", "required");
         return settings;
@@ -151,7 +151,7 @@ final class Security {
     private List<String> mechanisms(ClientListener listener) {
         List<String> enabled = List.of(listener.setting(config, MECHANISMS).strip().split("\\s*,\\s*"));
         for (String mechanism : enabled) {
-            if (!ScramMechanism.isScram(mechanism) && !mechanism.equals(PlainSaslServer.PLAIN_MECHANISM) && !mechanism.equals(Tokens.MECHANISM)) {
+            if (!ScramMechanism.isScram(mechanism) && !mechanism.equals(PlainSaslServer.PLAIN_MECHANISM) && !mechanism.equals(OAuthTokens.MECHANISM)) {
                 throw new IllegalStateException(MECHANISMS + "=" + listener.setting(config, MECHANISMS) + ": unsupported mechanism " + mechanism
                         + "; use SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER");
             }
@@ -166,23 +166,23 @@ final class Security {
     }
 
     /** Whether any listener authenticates its clients, or ACLs are enforced. */
-    boolean isClosed() {
-        return platform != null;
+    boolean isSecured() {
+        return platformLogins != null;
     }
 
     /** Returns how nodes authenticate each other. They do not if the node is unsecured or has no certificate. */
-    PeerAuthenticator nodes() {
-        return nodes;
+    PeerAuthenticator peerAuthenticator() {
+        return peerAuthenticator;
     }
 
-    /** Whether the peer of a TLS session created with {@link #encryption} is a node of this cluster. */
+    /** Whether the peer of a TLS session created with {@link #sslContext} is a node of this cluster. */
     boolean isNode(SSLSession session) {
-        return nodes instanceof NodeCertificates certificates && certificates.isNode(session);
+        return peerAuthenticator instanceof NodeCertificates certificates && certificates.isNode(session);
     }
 
     /** @throws IllegalStateException if this node's certificate is not valid for the host name */
-    void checkName(String host) {
-        if (nodes instanceof NodeCertificates certificates && !certificates.isValidFor(host)) {
+    void checkCertificateHost(String host) {
+        if (peerAuthenticator instanceof NodeCertificates certificates && !certificates.isValidFor(host)) {
             throw new IllegalStateException("this node is advertised to other nodes as " + host + ", but its certificate is for " + certificates.hosts()
                     + "; create one for that name with 'millrace secure --node " + host + " --out DIR', or set advertised.listen to a name in the certificate");
         }
@@ -207,30 +207,30 @@ final class Security {
      *
      * @throws IllegalStateException if no certificate is configured
      */
-    synchronized SSLContext encryption() {
-        if (encryption == null) {
+    synchronized SSLContext sslContext() {
+        if (sslContext == null) {
             // Nodes also call each other over REST, and present their certificates there.
-            encryption = new FollowingContext(nodes instanceof NodeCertificates certificates ? certificates.keys() : new TlsServer(new TlsFiles(tlsSettings(config::get)), ""));
+            sslContext = new ReloadingSslContext(peerAuthenticator instanceof NodeCertificates certificates ? certificates.keys() : new TlsServer(new TlsFiles(tlsSettings(config::get)), ""));
         }
-        return encryption;
+        return sslContext;
     }
 
-    /** @param door supplies the cluster address to which joining nodes are redirected */
-    Entrance entrance(ClientListener listener, Supplier<String> door) {
+    /** @param clusterAddress supplies the cluster address to which joining nodes are redirected */
+    ListenerSecurity listenerSecurity(ClientListener listener, Supplier<String> clusterAddress) {
         long lifetime = Long.parseLong(listener.setting(config, "connections.max.reauth.ms"));
-        return new Entrance(tls.get(listener), !listener.hasLogins() ? null
-                : new UserLogins(users, mechanisms(listener), lifetime > 0 ? Optional.of(lifetime) : Optional.empty(), tokens, delegated), callers(),
-                nodes.isSecured() ? door : null);
+        return new ListenerSecurity(tls.get(listener), !listener.usesSasl() ? null
+                : new UserLogins(users, mechanisms(listener), lifetime > 0 ? Optional.of(lifetime) : Optional.empty(), oauthTokens, delegationTokenLogins), callers(),
+                peerAuthenticator.isSecured() ? clusterAddress : null);
     }
 
     /** Returns the security of the listener for in-process clients. */
-    Entrance entranceOfProcess() {
-        return platform == null ? Entrance.OPEN : new Entrance(null, platform, callers(), null);
+    ListenerSecurity inProcessSecurity() {
+        return platformLogins == null ? ListenerSecurity.UNSECURED : new ListenerSecurity(null, platformLogins, callers(), null);
     }
 
     /** Empty unless OAUTHBEARER is enabled. */
-    Optional<Tokens> tokens() {
-        return Optional.ofNullable(tokens);
+    Optional<OAuthTokens> oauthTokens() {
+        return Optional.ofNullable(oauthTokens);
     }
 
     /**
@@ -258,18 +258,18 @@ final class Security {
     }
 
     /** Returns the authentication of in-process clients; null if the node is unsecured. */
-    PlatformLogins platform() {
-        return platform;
+    PlatformLogins platformLogins() {
+        return platformLogins;
     }
 
     Callers callers() {
-        Authorizer rules = authorizer.orElse(null);
-        return platform == null ? (_, _) -> Caller.ANYBODY : (principal, address) -> principal instanceof RemotePrincipal remote
-                ? new Caller(remote.plain(), remote.host(), rules) : new Caller(principal, address.getHostAddress(), rules);
+        Authorizer acls = authorizer.orElse(null);
+        return platformLogins == null ? (_, _) -> Caller.UNRESTRICTED : (principal, address) -> principal instanceof RemotePrincipal remote
+                ? new Caller(remote.plain(), remote.host(), acls) : new Caller(principal, address.getHostAddress(), acls);
     }
 
     /** Returns the settings that an in-process client needs besides the address. */
     Map<String, String> clientSettings(String principal) {
-        return platform == null ? Map.of() : platform.settings(principal);
+        return platformLogins == null ? Map.of() : platformLogins.settings(principal);
     }
 }

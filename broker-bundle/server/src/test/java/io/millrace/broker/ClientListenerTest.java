@@ -45,7 +45,7 @@ class ClientListenerTest {
         "advertised.listeners=PLAINTEXT://kafka:19092 advertised.listen=own:9092 > own:9092",
         "advertised.listeners=PUBLIC://kafka:19092 > nothing"})
     void advertisedListenersApplyEvenIfListenersIsNotSet(String settings, String expected) {
-        assertThat(ClientListener.all(config(settings)).getFirst().told().map(HostPort::toString).orElse("nothing")).isEqualTo(expected);
+        assertThat(ClientListener.all(config(settings)).getFirst().advertised().map(HostPort::toString).orElse("nothing")).isEqualTo(expected);
     }
 
     @ParameterizedTest

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.millrace.broker.login.Tokens;
+import io.millrace.broker.login.OAuthTokens;
 import io.millrace.testing.Suite;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -110,7 +110,7 @@ class OAuthSettingsTest {
             }
         });
         Thread.ofVirtual().start(provider::start).join();
-        Tokens tokens = tokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", "http://127.0.0.1:" + provider.getAddress().getPort() + "/",
+        OAuthTokens tokens = tokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", "http://127.0.0.1:" + provider.getAddress().getPort() + "/",
                 "sasl.oauthbearer.jwks.endpoint.refresh.ms", "1000"));
         String token = token(_ -> { });
         assertThat(tokens.principal(token)).isPresent();
@@ -122,11 +122,11 @@ class OAuthSettingsTest {
         }
     }
 
-    private static Tokens tokens(Map<String, String> overrides) {
+    private static OAuthTokens tokens(Map<String, String> overrides) {
         Map<String, String> settings = new HashMap<>(defaults);
         settings.putAll(overrides);
         BrokerConfig config = BrokerConfig.with(directory, settings);
-        return new Security(config, ClientListener.all(config), () -> null).tokens().orElseThrow();
+        return new Security(config, ClientListener.all(config), () -> null).oauthTokens().orElseThrow();
     }
 
     private static RsaJsonWebKey key(String id) throws Exception {

@@ -178,7 +178,7 @@ class SecuritySettingsTest {
     private boolean isNode(Map<String, String> peer, String... settings) throws Exception {
         BrokerConfig config = config(with(node, "listeners", "SASL_SSL://127.0.0.1:0"), settings);
         Security security = new Security(config, ClientListener.all(config), () -> null);
-        try (SSLServerSocket server = (SSLServerSocket) security.encryption().getServerSocketFactory()
+        try (SSLServerSocket server = (SSLServerSocket) security.sslContext().getServerSocketFactory()
                         .createServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 SSLSocket client = (SSLSocket) context(peer).getSocketFactory().createSocket("127.0.0.1", server.getLocalPort());
                 SSLSocket accepted = (SSLSocket) server.accept()) {

@@ -16,7 +16,7 @@ public final class Caller {
     /** Kafka's name for the cluster resource in ACLs. */
     public static final String CLUSTER = "kafka-cluster";
     /** The caller when ACLs are not enforced. */
-    public static final Caller ANYBODY = new Caller(KafkaPrincipal.ANONYMOUS, "", null);
+    public static final Caller UNRESTRICTED = new Caller(KafkaPrincipal.ANONYMOUS, "", null);
 
     private final KafkaPrincipal principal;
     private final String name;
@@ -48,18 +48,18 @@ public final class Caller {
     }
 
     /** Whether ACLs are enforced for this caller. */
-    public boolean isLimited() {
+    public boolean isRestricted() {
         return authorizer != null;
     }
 
     /** Whether the operation is allowed. Writes nothing to the audit log. */
-    public boolean may(AclOperation wish, ResourceType type, String resource) {
-        return authorizer == null || authorizer.allows(this, wish, type, resource);
+    public boolean may(AclOperation operation, ResourceType type, String resource) {
+        return authorizer == null || authorizer.allows(this, operation, type, resource);
     }
 
     /** Whether the operation may be allowed on some resource of the type. */
-    public boolean mayAny(AclOperation wish, ResourceType type) {
-        return authorizer == null || authorizer.allowsAny(this, wish, type);
+    public boolean mayAny(AclOperation operation, ResourceType type) {
+        return authorizer == null || authorizer.allowsAny(this, operation, type);
     }
 
     /**
@@ -68,30 +68,30 @@ public final class Caller {
      * @param request the name of the request that needs it
      * @throws ApiException Kafka's authorization exception for the resource type, if the operation is denied
      */
-    public void check(AclOperation wish, ResourceType type, String resource, String request) {
+    public void check(AclOperation operation, ResourceType type, String resource, String request) {
         if (authorizer == null) {
             return;
         }
-        boolean allowed = authorizer.allows(this, wish, type, resource);
-        Audit.tell(this, allowed, wish, type, resource, request);
+        boolean allowed = authorizer.allows(this, operation, type, resource);
+        Audit.log(this, allowed, operation, type, resource, request);
         if (!allowed) {
-            throw refusal(wish, type, resource);
+            throw authorizationException(operation, type, resource);
         }
     }
 
     /**
      * Records a change in the audit log, in more detail than its authorization check does.
      *
-     * @param what the change, such as the ACL that was added
+     * @param action the change, such as the ACL that was added
      */
-    public void did(String what, String request) {
+    public void audit(String action, String request) {
         if (authorizer != null) {
-            Audit.tell(name, host, true, what, request);
+            Audit.log(name, host, true, action, request);
         }
     }
 
-    private ApiException refusal(AclOperation wish, ResourceType type, String resource) {
-        String message = name + " may not " + Audit.word(wish) + " " + Audit.word(type) + " " + resource;
+    private ApiException authorizationException(AclOperation operation, ResourceType type, String resource) {
+        String message = name + " may not " + Audit.displayName(operation) + " " + Audit.displayName(type) + " " + resource;
         return switch (type) {
             case TOPIC -> new TopicAuthorizationException(message);
             case GROUP -> new GroupAuthorizationException(message);

@@ -51,7 +51,7 @@ public final class HostPatterns {
             return NUMERIC.matcher(pattern).matches() && CidrUtils.isInRange(host, pattern);
         }
         // An IPv6 address has many spellings.
-        return isIpv6(pattern) && literal(pattern).filter(one -> one.equals(literal(host).orElse(null))).isPresent();
+        return isIpv6(pattern) && literal(pattern).filter(address -> address.equals(literal(host).orElse(null))).isPresent();
     }
 
     private static boolean isBlock(String pattern) {

@@ -22,19 +22,19 @@ public final class Revocation {
     /** @param authorizer empty if ACLs are not enforced at the moment */
     public static List<MetadataRecord> of(String user, ClusterImage image, Optional<Authorizer> authorizer) {
         // With allow.everyone.if.no.acl.found, a resource that loses its last ACL would be open to all users.
-        boolean keepsClosed = authorizer.filter(Authorizer::allowsWithoutRules).isPresent();
+        boolean needsPlaceholder = authorizer.filter(Authorizer::allowsIfNoAcl).isPresent();
         List<MetadataRecord> records = new ArrayList<>();
         for (String text : image.values().of(Authorizer.KIND).keySet()) {
-            AclBinding acl = RuleText.read(text);
+            AclBinding acl = AclCodec.decode(text);
             AccessControlEntry entry = acl.entry();
             if (entry.permissionType() != AclPermissionType.ALLOW || !entry.principal().equals("User:" + user)) {
                 continue;
             }
             records.add(new ValueSet(Authorizer.KIND, text, null));
-            if (keepsClosed) {
+            if (needsPlaceholder) {
                 AclBinding placeholder = new AclBinding(acl.pattern(),
                         new AccessControlEntry(REMOVED + user, entry.host(), entry.operation(), entry.permissionType()));
-                records.add(new ValueSet(Authorizer.KIND, RuleText.of(placeholder), new byte[0]));
+                records.add(new ValueSet(Authorizer.KIND, AclCodec.encode(placeholder), new byte[0]));
             }
         }
         return records;

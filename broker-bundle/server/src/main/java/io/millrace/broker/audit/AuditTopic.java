@@ -26,37 +26,37 @@ import org.slf4j.LoggerFactory;
 public final class AuditTopic implements AutoCloseable, Consumer<Event> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditTopic.class);
-    private static final int MOST_WAITING = 10_000;
-    private static final Duration CLOSING = Duration.ofMillis(500);
+    private static final int QUEUE_CAPACITY = 10_000;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
     private final String topic;
     private final Map<String, Object> settings;
-    private final Runnable creation;
-    private final BlockingQueue<Event> waiting = new ArrayBlockingQueue<>(MOST_WAITING);
-    private final AtomicBoolean isTroubled = new AtomicBoolean();
+    private final Runnable createTopic;
+    private final BlockingQueue<Event> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
+    private final AtomicBoolean isFailing = new AtomicBoolean();
     private final Thread writer;
     private volatile boolean closed;
 
     /**
      * Starts the writer thread.
      *
-     * @param client the settings of an in-process client
-     * @param creation creates the topic if it does not exist
+     * @param clientSettings the settings of an in-process client
+     * @param createTopic creates the topic if it does not exist
      */
-    public AuditTopic(String topic, Map<String, String> client, Runnable creation) {
+    public AuditTopic(String topic, Map<String, String> clientSettings, Runnable createTopic) {
         this.topic = topic;
-        this.creation = creation;
-        this.settings = new HashMap<>(client);
+        this.createTopic = createTopic;
+        this.settings = new HashMap<>(clientSettings);
         settings.putAll(Map.of("client.id", "audit", "acks", "all", "linger.ms", 100, "buffer.memory", 4L << 20, "max.block.ms", 30_000L, "request.timeout.ms", 15_000,
                 "delivery.timeout.ms", 30_000, "enable.metrics.push", false, "metric.reporters", ""));
         this.writer = Thread.ofPlatform().daemon().name("audit").start(this::write);
-        Audit.follow(this);
+        Audit.addListener(this);
     }
 
     @Override
     public void accept(Event event) {
-        if (!waiting.offer(event)) {
-            lose("the queue is full");
+        if (!queue.offer(event)) {
+            drop("the queue is full");
         }
     }
 
@@ -64,21 +64,21 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
         Producer<byte[], byte[]> producer = null;
         try {
             while (!closed) {
-                Event event = waiting.take();
+                Event event = queue.take();
                 try {
                     if (producer == null) {
-                        creation.run();
+                        createTopic.run();
                         producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
                     }
-                    producer.send(new ProducerRecord<>(topic, null, event.time().toEpochMilli(), null, json(event)), (_, failed) -> {
-                        if (failed == null) {
-                            isTroubled.set(false);
+                    producer.send(new ProducerRecord<>(topic, null, event.time().toEpochMilli(), null, json(event)), (_, error) -> {
+                        if (error == null) {
+                            isFailing.set(false);
                         } else {
-                            lose(failed.getMessage());
+                            drop(error.getMessage());
                         }
                     });
                 } catch (RuntimeException e) {
-                    lose(e.getMessage());
+                    drop(e.getMessage());
                 }
             }
         } catch (InterruptedException _) {
@@ -87,15 +87,15 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
             if (producer != null) {
                 // Clear the interrupt, or close() would not wait.
                 Thread.interrupted();
-                producer.close(CLOSING);
+                producer.close(CLOSE_TIMEOUT);
             }
         }
     }
 
-    private void lose(String why) {
-        Audit.lost();
-        if (!closed && isTroubled.compareAndSet(false, true)) {
-            LOG.error("audit.log.topic={}: entries are being dropped: {}; logs/audit.log still has them, and the metric millrace_audit_lost_total counts them", topic, why);
+    private void drop(String reason) {
+        Audit.recordLost();
+        if (!closed && isFailing.compareAndSet(false, true)) {
+            LOG.error("audit.log.topic={}: entries are being dropped: {}; logs/audit.log still has them, and the metric millrace_audit_lost_total counts them", topic, reason);
         }
     }
 
@@ -103,20 +103,20 @@ public final class AuditTopic implements AutoCloseable, Consumer<Event> {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("time", event.time().toString());
         fields.put("allowed", event.allowed());
-        fields.put("principal", event.who());
+        fields.put("principal", event.principal());
         fields.put("host", event.host());
-        fields.put("what", event.what());
-        fields.put("request", event.how());
+        fields.put("what", event.action());
+        fields.put("request", event.detail());
         return JsonUtil.toJson(fields).getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
     public void close() {
-        Audit.unfollow(this);
+        Audit.removeListener(this);
         closed = true;
         writer.interrupt();
         try {
-            writer.join(CLOSING.multipliedBy(2));
+            writer.join(CLOSE_TIMEOUT.multipliedBy(2));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

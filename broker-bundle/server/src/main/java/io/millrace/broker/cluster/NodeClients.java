@@ -75,7 +75,7 @@ public final class NodeClients implements Brokers {
     }
 
     @Override
-    public AbstractResponse ask(int node, AbstractRequest request) throws IOException {
+    public AbstractResponse send(int node, AbstractRequest request) throws IOException {
         NodeImage target = metadata.image().nodes().node(node).filter(candidate -> !candidate.fenced()).orElseThrow(() -> new IOException("node " + node + " is fenced or not registered"));
         Connections connections = byNode.computeIfAbsent(target.epoch(), _ -> new Connections());
         KafkaConnection pooled = connections.idle.poll();

@@ -15,9 +15,9 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * @param owner the principal that the token's holders act as
  * @param requester the principal that created it
  * @param renewers the principals that may renew it, besides the owner
- * @param endsAt the end of its maximum lifetime, beyond which it cannot be renewed
+ * @param maxTimestamp the end of its maximum lifetime, beyond which it cannot be renewed
  */
-public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal requester, List<KafkaPrincipal> renewers, long issuedAt, long endsAt, long expiresAt) {
+public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal requester, List<KafkaPrincipal> renewers, long issuedAt, long maxTimestamp, long expiresAt) {
 
     static final String KIND = "delegation-token";
     /** The version of Kafka's message that encodes tokens in the metadata. */
@@ -27,29 +27,29 @@ public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal re
         renewers = List.copyOf(renewers);
     }
 
-    boolean isOver(long now) {
-        return endsAt < now || expiresAt < now;
+    boolean isExpired(long now) {
+        return maxTimestamp < now || expiresAt < now;
     }
 
-    boolean isManagedBy(KafkaPrincipal who) {
-        return owner.equals(who) || renewers.contains(who);
+    boolean isManagedBy(KafkaPrincipal principal) {
+        return owner.equals(principal) || renewers.contains(principal);
     }
 
     /** Whether the principal may describe the token without an ACL. */
-    public boolean isAbout(KafkaPrincipal who) {
-        return isManagedBy(who) || requester.equals(who);
+    public boolean isVisibleTo(KafkaPrincipal principal) {
+        return isManagedBy(principal) || requester.equals(principal);
     }
 
-    DelegationToken until(long end) {
-        return new DelegationToken(id, owner, requester, renewers, issuedAt, endsAt, Math.min(endsAt, end));
+    DelegationToken withExpiry(long expiry) {
+        return new DelegationToken(id, owner, requester, renewers, issuedAt, maxTimestamp, Math.min(maxTimestamp, expiry));
     }
 
     /** Returns the token as it is described to clients, without the HMAC. */
     public DescribedDelegationToken described() {
         return new DescribedDelegationToken().setTokenId(id).setPrincipalType(owner.getPrincipalType()).setPrincipalName(owner.getName())
                 .setTokenRequesterPrincipalType(requester.getPrincipalType()).setTokenRequesterPrincipalName(requester.getName())
-                .setRenewers(renewers.stream().map(one -> new DescribedDelegationTokenRenewer().setPrincipalType(one.getPrincipalType()).setPrincipalName(one.getName())).toList())
-                .setIssueTimestamp(issuedAt).setMaxTimestamp(endsAt).setExpiryTimestamp(expiresAt);
+                .setRenewers(renewers.stream().map(renewer -> new DescribedDelegationTokenRenewer().setPrincipalType(renewer.getPrincipalType()).setPrincipalName(renewer.getName())).toList())
+                .setIssueTimestamp(issuedAt).setMaxTimestamp(maxTimestamp).setExpiryTimestamp(expiresAt);
     }
 
     ValueSet record() {
@@ -66,7 +66,7 @@ public record DelegationToken(String id, KafkaPrincipal owner, KafkaPrincipal re
         DescribedDelegationToken token = new DescribedDelegationToken(new ByteBufferAccessor(bytes), version);
         return new DelegationToken(token.tokenId(), new KafkaPrincipal(token.principalType(), token.principalName()),
                 new KafkaPrincipal(token.tokenRequesterPrincipalType(), token.tokenRequesterPrincipalName()),
-                token.renewers().stream().map(one -> new KafkaPrincipal(one.principalType(), one.principalName())).toList(),
+                token.renewers().stream().map(renewer -> new KafkaPrincipal(renewer.principalType(), renewer.principalName())).toList(),
                 token.issueTimestamp(), token.maxTimestamp(), token.expiryTimestamp());
     }
 }

@@ -27,26 +27,26 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 public final class DelegationTokens {
 
     /** Any authenticated user can create tokens, and every node keeps all of them in memory. */
-    static final int MOST_OF_ONE = 1_000;
+    static final int MAX_PER_REQUESTER = 1_000;
     private static final String ALGORITHM = "HmacSHA512";
 
     private final SecretKeySpec key;
-    private final long longestLife;
-    private final long untilRenewal;
+    private final long maxLifetimeMs;
+    private final long expiryTimeMs;
 
     /**
      * @param key {@code delegation.token.secret.key}; empty disables tokens
-     * @param longestLife {@code delegation.token.max.lifetime.ms}
-     * @param untilRenewal {@code delegation.token.expiry.time.ms}
+     * @param maxLifetimeMs {@code delegation.token.max.lifetime.ms}
+     * @param expiryTimeMs {@code delegation.token.expiry.time.ms}
      */
-    public DelegationTokens(String key, long longestLife, long untilRenewal) {
+    public DelegationTokens(String key, long maxLifetimeMs, long expiryTimeMs) {
         this.key = key.isEmpty() ? null : new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), ALGORITHM);
-        this.longestLife = longestLife;
-        this.untilRenewal = untilRenewal;
+        this.maxLifetimeMs = maxLifetimeMs;
+        this.expiryTimeMs = expiryTimeMs;
     }
 
     /** @param settings the node's settings by name */
-    public static DelegationTokens by(Map<String, String> settings) {
+    public static DelegationTokens fromSettings(Map<String, String> settings) {
         return new DelegationTokens(settings.getOrDefault("delegation.token.secret.key", "").strip(), Long.parseLong(settings.get("delegation.token.max.lifetime.ms")),
                 Long.parseLong(settings.get("delegation.token.expiry.time.ms")));
     }
@@ -59,7 +59,7 @@ public final class DelegationTokens {
     }
 
     /** Returns the token's HMAC. Its Base64 encoding is the token's password. */
-    public byte[] secret(String id) {
+    public byte[] hmac(String id) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(key);
@@ -71,7 +71,7 @@ public final class DelegationTokens {
 
     /** Returns the tokens that have not expired. */
     public List<DelegationToken> all(ClusterImage image, long now) {
-        return key == null ? List.of() : stored(image).filter(token -> !token.isOver(now)).toList();
+        return key == null ? List.of() : stored(image).filter(token -> !token.isExpired(now)).toList();
     }
 
     private static Stream<DelegationToken> stored(ClusterImage image) {
@@ -81,35 +81,35 @@ public final class DelegationTokens {
     /** Returns the token if it exists and has not expired. */
     public Optional<DelegationToken> valid(ClusterImage image, String id, long now) {
         return key == null ? Optional.empty()
-                : Optional.ofNullable(image.values().of(DelegationToken.KIND).get(id)).map(DelegationToken::read).filter(token -> !token.isOver(now));
+                : Optional.ofNullable(image.values().of(DelegationToken.KIND).get(id)).map(DelegationToken::read).filter(token -> !token.isExpired(now));
     }
 
     /**
      * Creates a token.
      *
-     * @param lifetime the requested lifetime in milliseconds; 0 or less for the maximum
+     * @param lifetimeMs the requested lifetime in milliseconds; 0 or less for the maximum
      */
-    public DelegationToken create(ClusterImage image, String id, KafkaPrincipal owner, KafkaPrincipal requester, List<KafkaPrincipal> renewers, long lifetime, long now) {
+    public DelegationToken create(ClusterImage image, String id, KafkaPrincipal owner, KafkaPrincipal requester, List<KafkaPrincipal> renewers, long lifetimeMs, long now) {
         checkEnabled();
         // A client with the token authenticates as the User of that name, whatever the owner's principal type was.
-        if (!Stream.concat(Stream.of(owner), renewers.stream()).allMatch(one -> one.getPrincipalType().equals(KafkaPrincipal.USER_TYPE))) {
+        if (!Stream.concat(Stream.of(owner), renewers.stream()).allMatch(candidate -> candidate.getPrincipalType().equals(KafkaPrincipal.USER_TYPE))) {
             throw new InvalidPrincipalTypeException("owners and renewers of delegation tokens must be of type User, such as User:ann");
         }
-        if (all(image, now).stream().filter(token -> token.requester().equals(requester)).count() >= MOST_OF_ONE) {
-            throw new PolicyViolationException(requester + " already has " + MOST_OF_ONE + " delegation tokens, the maximum; expire some, or wait until they expire");
+        if (all(image, now).stream().filter(token -> token.requester().equals(requester)).count() >= MAX_PER_REQUESTER) {
+            throw new PolicyViolationException(requester + " already has " + MAX_PER_REQUESTER + " delegation tokens, the maximum; expire some, or wait until they expire");
         }
-        long end = after(now, lifetime > 0 ? Math.min(lifetime, longestLife) : longestLife);
-        return new DelegationToken(id, owner, requester, renewers, now, end, Math.min(end, after(now, untilRenewal)));
+        long end = after(now, lifetimeMs > 0 ? Math.min(lifetimeMs, maxLifetimeMs) : maxLifetimeMs);
+        return new DelegationToken(id, owner, requester, renewers, now, end, Math.min(end, after(now, expiryTimeMs)));
     }
 
-    /** @param period the validity from now, in milliseconds; 0 or less for the configured expiry time */
-    public DelegationToken renew(ClusterImage image, byte[] secret, KafkaPrincipal who, long period, long now) {
-        return managed(image, secret, who, now).until(after(now, period > 0 ? Math.min(period, untilRenewal) : untilRenewal));
+    /** @param periodMs the validity from now, in milliseconds; 0 or less for the configured expiry time */
+    public DelegationToken renew(ClusterImage image, byte[] hmac, KafkaPrincipal principal, long periodMs, long now) {
+        return findManaged(image, hmac, principal, now).withExpiry(after(now, periodMs > 0 ? Math.min(periodMs, expiryTimeMs) : expiryTimeMs));
     }
 
-    /** @param period the validity from now, in milliseconds; may be 0 */
-    public DelegationToken expire(ClusterImage image, byte[] secret, KafkaPrincipal who, long period, long now) {
-        return managed(image, secret, who, now).until(after(now, period));
+    /** @param periodMs the validity from now, in milliseconds; may be 0 */
+    public DelegationToken expire(ClusterImage image, byte[] hmac, KafkaPrincipal principal, long periodMs, long now) {
+        return findManaged(image, hmac, principal, now).withExpiry(after(now, periodMs));
     }
 
     private static long after(long now, long millis) {
@@ -117,35 +117,35 @@ public final class DelegationTokens {
     }
 
     /** Returns the token with that HMAC, if the principal may renew or expire it. */
-    public DelegationToken managed(ClusterImage image, byte[] secret, KafkaPrincipal who, long now) {
+    public DelegationToken findManaged(ClusterImage image, byte[] hmac, KafkaPrincipal principal, long now) {
         checkEnabled();
-        DelegationToken token = stored(image).filter(one -> MessageDigest.isEqual(secret(one.id()), secret)).findFirst()
+        DelegationToken token = stored(image).filter(candidate -> MessageDigest.isEqual(hmac(candidate.id()), hmac)).findFirst()
                 .orElseThrow(() -> new DelegationTokenNotFoundException("no delegation token has that HMAC"));
-        if (token.isOver(now)) {
+        if (token.isExpired(now)) {
             throw new DelegationTokenExpiredException("delegation token " + token.id() + " has expired");
         }
-        if (!token.isManagedBy(who)) {
-            throw new DelegationTokenOwnerMismatchException(who + " is neither owner nor renewer of delegation token " + token.id());
+        if (!token.isManagedBy(principal)) {
+            throw new DelegationTokenOwnerMismatchException(principal + " is neither owner nor renewer of delegation token " + token.id());
         }
         return token;
     }
 
     /** Returns the records that store the token and remove expired ones. */
     public static List<ValueSet> change(ClusterImage image, DelegationToken token, long now) {
-        List<ValueSet> records = new ArrayList<>(over(image, token, now));
+        List<ValueSet> records = new ArrayList<>(expiredRemovals(image, token, now));
         records.add(token.record());
         return records;
     }
 
     /** Returns the records that remove the token and expired ones. */
     public static List<ValueSet> removal(ClusterImage image, DelegationToken token, long now) {
-        List<ValueSet> records = new ArrayList<>(over(image, token, now));
+        List<ValueSet> records = new ArrayList<>(expiredRemovals(image, token, now));
         records.add(token.removal());
         return records;
     }
 
-    private static List<ValueSet> over(ClusterImage image, DelegationToken but, long now) {
-        return stored(image).filter(one -> one.isOver(now) && !one.id().equals(but.id())).map(DelegationToken::removal).toList();
+    private static List<ValueSet> expiredRemovals(ClusterImage image, DelegationToken except, long now) {
+        return stored(image).filter(candidate -> candidate.isExpired(now) && !candidate.id().equals(except.id())).map(DelegationToken::removal).toList();
     }
 
     /** Returns the records that remove all tokens of a deleted user. */

@@ -53,7 +53,7 @@ final class AlterConfigs implements Handler {
                 if (resource.type() == ConfigResource.Type.BROKER_LOGGER || resource.type() == ConfigResource.Type.UNKNOWN) {
                     throw Errors.INVALID_REQUEST.exception("Unexpected resource type " + resource.type());
                 }
-                ConfigRight.check(call, AclOperation.ALTER_CONFIGS, asked.resourceType(), asked.resourceName());
+                ConfigAuthorization.check(call, AclOperation.ALTER_CONFIGS, asked.resourceType(), asked.resourceName());
                 Map<String, String> config = config(asked);
                 metadata.configChanges().alter(resource, ProtectedTopics.keepingCompaction(resource, _ -> config), request.validateOnly());
             } catch (RuntimeException refused) {

@@ -33,18 +33,18 @@ final class AlterUserScramCredentials implements Handler {
     public Answer handle(Call call) {
         call.checkCluster(AclOperation.ALTER);
         AlterUserScramCredentialsRequestData request = call.as(AlterUserScramCredentialsRequest.class).data();
-        AtomicReference<UserChanges> decided = new AtomicReference<>();
-        metadata.decide(now -> {
-            decided.set(UserChanges.of(request, now));
-            return decided.get().records();
+        AtomicReference<UserChanges> changes = new AtomicReference<>();
+        metadata.decide(image -> {
+            changes.set(UserChanges.of(request, image));
+            return changes.get().records();
         });
         AlterUserScramCredentialsResponseData response = new AlterUserScramCredentialsResponseData();
-        decided.get().results().forEach((user, refused) -> {
-            if (refused == null) {
+        changes.get().results().forEach((user, error) -> {
+            if (error == null) {
                 call.did("change the password of " + user);
             }
             AlterUserScramCredentialsResult result = new AlterUserScramCredentialsResult().setUser(user).setErrorMessage(null);
-            response.results().add(refused == null ? result : result.setErrorCode(Errors.forException(refused).code()).setErrorMessage(refused.getMessage()));
+            response.results().add(error == null ? result : result.setErrorCode(Errors.forException(error).code()).setErrorMessage(error.getMessage()));
         });
         return Answer.now(new AlterUserScramCredentialsResponse(response));
     }

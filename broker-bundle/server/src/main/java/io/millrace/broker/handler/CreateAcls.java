@@ -4,7 +4,7 @@ import io.millrace.broker.access.Audit;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.access.HostPatterns;
-import io.millrace.broker.access.RuleText;
+import io.millrace.broker.access.AclCodec;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord.ValueSet;
 import io.millrace.broker.request.Answer;
@@ -59,11 +59,11 @@ final class CreateAcls implements Handler {
             response.results().add(result);
             try {
                 AclBinding rule = checked(CreateAclsRequest.aclBinding(creation));
-                added.add(new ValueSet(Authorizer.KIND, RuleText.of(rule), new byte[0]));
+                added.add(new ValueSet(Authorizer.KIND, AclCodec.encode(rule), new byte[0]));
                 call.did("add " + rule);
                 if (!HostPatterns.canMatch(rule.entry().host())) {
                     LOG.warn("the ACL for host '{}' matches no client; use an IP address, a CIDR block or *",
-                            Audit.line(rule.entry().host()));
+                            Audit.sanitize(rule.entry().host()));
                 }
             } catch (RuntimeException refused) {
                 Errors error = Failure.of(call, creation, refused);

@@ -42,22 +42,22 @@ final class CreateDelegationToken implements Handler {
     public Answer handle(Call call) {
         CreateDelegationTokenRequestData request = call.as(CreateDelegationTokenRequest.class).data();
         KafkaPrincipal requester = TokenRequests.requester(call);
-        String named = request.ownerPrincipalName();
-        KafkaPrincipal owner = named == null || named.isEmpty() ? requester : new KafkaPrincipal(request.ownerPrincipalType(), named);
+        String ownerName = request.ownerPrincipalName();
+        KafkaPrincipal owner = ownerName == null || ownerName.isEmpty() ? requester : new KafkaPrincipal(request.ownerPrincipalType(), ownerName);
         if (!owner.equals(requester)) {
             call.check(AclOperation.CREATE_TOKENS, ResourceType.USER, owner.toString());
         }
-        List<KafkaPrincipal> renewers = request.renewers().stream().map(one -> new KafkaPrincipal(one.principalType(), one.principalName())).toList();
+        List<KafkaPrincipal> renewers = request.renewers().stream().map(renewer -> new KafkaPrincipal(renewer.principalType(), renewer.principalName())).toList();
         String id = Uuid.randomUuid().toString();
-        AtomicReference<DelegationToken> made = new AtomicReference<>();
+        AtomicReference<DelegationToken> created = new AtomicReference<>();
         metadata.decide(image -> {
             long now = clock.millis();
-            made.set(tokens.create(image, id, owner, requester, renewers, request.maxLifetimeMs(), now));
-            return DelegationTokens.change(image, made.get(), now);
+            created.set(tokens.create(image, id, owner, requester, renewers, request.maxLifetimeMs(), now));
+            return DelegationTokens.change(image, created.get(), now);
         });
-        DelegationToken token = made.get();
+        DelegationToken token = created.get();
         call.did("make delegation token " + id + " of " + owner);
-        return Answer.now(CreateDelegationTokenResponse.prepareResponse(call.version(), 0, Errors.NONE, owner, requester, token.issuedAt(), token.expiresAt(), token.endsAt(), id,
-                ByteBuffer.wrap(tokens.secret(id))));
+        return Answer.now(CreateDelegationTokenResponse.prepareResponse(call.version(), 0, Errors.NONE, owner, requester, token.issuedAt(), token.expiresAt(), token.maxTimestamp(), id,
+                ByteBuffer.wrap(tokens.hmac(id))));
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.broker.handler;
 
 import io.millrace.broker.access.Authorizer;
-import io.millrace.broker.access.RuleText;
+import io.millrace.broker.access.AclCodec;
 import io.millrace.broker.metadata.ClusterMetadata;
 import io.millrace.broker.metadata.MetadataRecord.ValueSet;
 import io.millrace.broker.request.Answer;
@@ -52,9 +52,9 @@ final class DeleteAcls implements Handler {
         List<List<AclBinding>> matched = new ArrayList<>();
         metadata.decide(_ -> {
             matched.clear();
-            filters.forEach(filter -> matched.add(authorizer.get().rules().all().stream().filter(filter::matches).toList()));
+            filters.forEach(filter -> matched.add(authorizer.get().acls().all().stream().filter(filter::matches).toList()));
             Stream<AclBinding> all = matched.stream().flatMap(List::stream).distinct();
-            return all.map(rule -> new ValueSet(Authorizer.KIND, RuleText.of(rule), null)).toList();
+            return all.map(rule -> new ValueSet(Authorizer.KIND, AclCodec.encode(rule), null)).toList();
         });
         matched.stream().flatMap(List::stream).distinct().forEach(rule -> call.did("remove " + rule));
         matched.forEach(rules -> response.filterResults().add(new DeleteAclsFilterResult()

@@ -36,7 +36,7 @@ final class DescribeAcls implements Handler {
             response.setErrorCode(Errors.SECURITY_DISABLED.code()).setErrorMessage(Errors.SECURITY_DISABLED.message());
         } else {
             AclBindingFilter filter = call.as(DescribeAclsRequest.class).filter();
-            response.setResources(DescribeAclsResponse.aclsResources(authorizer.get().rules().all().stream().filter(filter::matches).toList()));
+            response.setResources(DescribeAclsResponse.aclsResources(authorizer.get().acls().all().stream().filter(filter::matches).toList()));
         }
         return Answer.now(new DescribeAclsResponse(response, call.version()));
     }

@@ -50,7 +50,7 @@ final class DescribeConfigs implements Handler {
             DescribeConfigsResult result = new DescribeConfigsResult().setResourceType(asked.resourceType()).setResourceName(asked.resourceName());
             response.results().add(result);
             try {
-                ConfigRight.check(call, AclOperation.DESCRIBE_CONFIGS, asked.resourceType(), asked.resourceName());
+                ConfigAuthorization.check(call, AclOperation.DESCRIBE_CONFIGS, asked.resourceType(), asked.resourceName());
                 for (ConfigView.Value value : values(asked)) {
                     if (asked.configurationKeys() == null || asked.configurationKeys().isEmpty() || asked.configurationKeys().contains(value.name())) {
                         result.configs().add(describe(value, request.includeSynonyms(), request.includeDocumentation()));

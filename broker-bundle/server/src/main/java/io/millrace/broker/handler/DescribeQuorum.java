@@ -54,37 +54,37 @@ public final class DescribeQuorum implements Handler {
     public Answer handle(Call call) {
         call.checkCluster(AclOperation.DESCRIBE);
         return () -> {
-            QuorumStatus known = status.get();
-            if (known.leader() < 0) {
+            QuorumStatus quorum = status.get();
+            if (quorum.leader() < 0) {
                 return new DescribeQuorumResponse(DescribeQuorumRequest.getTopLevelErrorResponse(Errors.NOT_LEADER_OR_FOLLOWER));
             }
-            if (known.leader() == self) {
-                return new DescribeQuorumResponse(data(known, call.version() >= FIRST_WITH_NODES));
+            if (quorum.leader() == self) {
+                return new DescribeQuorumResponse(data(quorum, call.version() >= FIRST_WITH_NODES));
             }
             try {
-                return brokers.ask(known.leader(), call.as(DescribeQuorumRequest.class));
+                return brokers.send(quorum.leader(), call.as(DescribeQuorumRequest.class));
             } catch (IOException e) {
-                throw Errors.NOT_LEADER_OR_FOLLOWER.exception("node " + known.leader() + ", the leader of the metadata quorum, does not respond: " + e.getMessage());
+                throw Errors.NOT_LEADER_OR_FOLLOWER.exception("node " + quorum.leader() + ", the leader of the metadata quorum, does not respond: " + e.getMessage());
             }
         };
     }
 
-    private static DescribeQuorumResponseData data(QuorumStatus known, boolean withNodes) {
+    private static DescribeQuorumResponseData data(QuorumStatus quorum, boolean withNodes) {
         List<ReplicaState> voters = new ArrayList<>();
         List<ReplicaState> observers = new ArrayList<>();
-        for (QuorumStatus.Replica replica : known.replicas()) {
+        for (QuorumStatus.Replica replica : quorum.replicas()) {
             (replica.isVoter() ? voters : observers).add(new ReplicaState().setReplicaId(replica.node()).setReplicaDirectoryId(withNodes ? replica.id() : Uuid.ZERO_UUID)
                     .setLogEndOffset(replica.lastIndex()).setLastFetchTimestamp(replica.lastContact()).setLastCaughtUpTimestamp(replica.lastCaughtUp()));
         }
-        PartitionData partition = new PartitionData().setPartitionIndex(0).setLeaderId(known.leader()).setLeaderEpoch((int) known.term())
-                .setHighWatermark(known.appliedIndex()).setCurrentVoters(voters).setObservers(observers);
-        return new DescribeQuorumResponseData().setNodes(withNodes ? nodes(known) : new NodeCollection())
+        PartitionData partition = new PartitionData().setPartitionIndex(0).setLeaderId(quorum.leader()).setLeaderEpoch((int) quorum.term())
+                .setHighWatermark(quorum.appliedIndex()).setCurrentVoters(voters).setObservers(observers);
+        return new DescribeQuorumResponseData().setNodes(withNodes ? nodes(quorum) : new NodeCollection())
                 .setTopics(List.of(new TopicData().setTopicName(Topic.CLUSTER_METADATA_TOPIC_NAME).setPartitions(List.of(partition))));
     }
 
-    private static NodeCollection nodes(QuorumStatus known) {
+    private static NodeCollection nodes(QuorumStatus quorum) {
         NodeCollection nodes = new NodeCollection();
-        for (QuorumStatus.Replica replica : known.replicas()) {
+        for (QuorumStatus.Replica replica : quorum.replicas()) {
             // A node that has lost its disk is listed twice for a while.
             if (replica.isVoter() && !replica.address().isEmpty() && nodes.find(replica.node()) == null) {
                 Node node = new Node().setNodeId(replica.node());

@@ -39,20 +39,20 @@ final class ExpireDelegationToken implements Handler {
         ExpireDelegationTokenRequestData request = call.as(ExpireDelegationTokenRequest.class).data();
         KafkaPrincipal requester = TokenRequests.requester(call);
         long period = request.expiryTimePeriodMs();
-        AtomicReference<DelegationToken> decided = new AtomicReference<>();
-        AtomicLong ended = new AtomicLong();
+        AtomicReference<DelegationToken> token = new AtomicReference<>();
+        AtomicLong expiry = new AtomicLong();
         metadata.decide(image -> {
             long now = clock.millis();
             if (period < 0) {
-                decided.set(tokens.managed(image, request.hmac(), requester, now));
-                ended.set(now);
-                return DelegationTokens.removal(image, decided.get(), now);
+                token.set(tokens.findManaged(image, request.hmac(), requester, now));
+                expiry.set(now);
+                return DelegationTokens.removal(image, token.get(), now);
             }
-            decided.set(tokens.expire(image, request.hmac(), requester, period, now));
-            ended.set(decided.get().expiresAt());
-            return DelegationTokens.change(image, decided.get(), now);
+            token.set(tokens.expire(image, request.hmac(), requester, period, now));
+            expiry.set(token.get().expiresAt());
+            return DelegationTokens.change(image, token.get(), now);
         });
-        call.did("expire delegation token " + decided.get().id() + " of " + decided.get().owner());
-        return Answer.now(new ExpireDelegationTokenResponse(new ExpireDelegationTokenResponseData().setExpiryTimestampMs(ended.get())));
+        call.did("expire delegation token " + token.get().id() + " of " + token.get().owner());
+        return Answer.now(new ExpireDelegationTokenResponse(new ExpireDelegationTokenResponseData().setExpiryTimestampMs(expiry.get())));
     }
 }

@@ -60,7 +60,7 @@ public final class Handlers implements ServedVersions {
         metadata.onTopicDeleted(metrics.traffic()::forget);
         ControllerMutations mutations = new ControllerMutations(metadata, new QuotaWindows(
                 Integer.parseInt(nodeConfig.get("controller.quota.window.num")), Integer.parseInt(nodeConfig.get("controller.quota.window.size.seconds"))));
-        DelegationTokens tokens = DelegationTokens.by(nodeConfig);
+        DelegationTokens tokens = DelegationTokens.fromSettings(nodeConfig);
         InstantSource clock = InstantSource.system();
         List<Handler> handlers = new ArrayList<>(coordinators);
         handlers.addAll(List.of(

@@ -54,7 +54,7 @@ final class IncrementalAlterConfigs implements Handler {
                 if (request.resources().findAll(asked.resourceType(), asked.resourceName()).size() > 1) {
                     throw Errors.INVALID_REQUEST.exception("Each resource must appear at most once: " + asked.resourceName());
                 }
-                ConfigRight.check(call, AclOperation.ALTER_CONFIGS, asked.resourceType(), asked.resourceName());
+                ConfigAuthorization.check(call, AclOperation.ALTER_CONFIGS, asked.resourceType(), asked.resourceName());
                 alter(resource, ops(asked), request.validateOnly());
             } catch (RuntimeException refused) {
                 Errors error = Failure.of(call, asked.resourceName(), refused);

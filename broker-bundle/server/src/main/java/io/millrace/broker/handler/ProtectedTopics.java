@@ -37,9 +37,9 @@ final class ProtectedTopics {
         }
         return before -> {
             Map<String, String> after = change.apply(before);
-            String was = before.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
+            String previous = before.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
             String policy = after.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").strip();
-            if (!policy.equals(TopicConfig.CLEANUP_POLICY_COMPACT) && !policy.equals(was)) {
+            if (!policy.equals(TopicConfig.CLEANUP_POLICY_COMPACT) && !policy.equals(previous)) {
                 throw new PolicyViolationException("topic " + resource.name() + " is internal and must keep"
                         + " cleanup.policy=compact, or retention would delete the state in it");
             }

@@ -12,10 +12,10 @@ final class TokenRequests {
 
     /** @throws UnsupportedByAuthenticationException for any other client */
     static KafkaPrincipal requester(Call call) {
-        KafkaPrincipal who = call.caller().principal();
-        if (who.equals(KafkaPrincipal.ANONYMOUS) || who.tokenAuthenticated()) {
+        KafkaPrincipal principal = call.caller().principal();
+        if (principal.equals(KafkaPrincipal.ANONYMOUS) || principal.tokenAuthenticated()) {
             throw new UnsupportedByAuthenticationException("Delegation Token requests require a client that has authenticated, and not with a delegation token");
         }
-        return who;
+        return principal;
     }
 }

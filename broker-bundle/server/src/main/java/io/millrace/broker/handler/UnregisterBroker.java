@@ -21,17 +21,17 @@ import org.apache.kafka.common.requests.UnregisterBrokerResponse;
 public final class UnregisterBroker implements Handler {
 
     private final ClusterMetadata metadata;
-    private final IntConsumer quorum;
+    private final IntConsumer removeFromQuorum;
     private final Supplier<Optional<String>> missingMajority;
 
     /**
-     * @param quorum removes a node from the metadata quorum
+     * @param removeFromQuorum removes a node from the metadata quorum
      * @param missingMajority describes what the quorum is waiting for, if it has no leader
      */
-    public UnregisterBroker(ClusterMetadata metadata, IntConsumer quorum, Supplier<Optional<String>> missingMajority) {
+    public UnregisterBroker(ClusterMetadata metadata, IntConsumer removeFromQuorum, Supplier<Optional<String>> missingMajority) {
         this.missingMajority = missingMajority;
         this.metadata = metadata;
-        this.quorum = quorum;
+        this.removeFromQuorum = removeFromQuorum;
     }
 
     @Override
@@ -46,13 +46,13 @@ public final class UnregisterBroker implements Handler {
         return () -> {
             UnregisterBrokerResponseData response = new UnregisterBrokerResponseData();
             try {
-                metadata.decide(now -> NodeRemoval.of(now, node));
-                quorum.accept(node);
+                metadata.decide(image -> NodeRemoval.of(image, node));
+                removeFromQuorum.accept(node);
             } catch (ApiException e) {
-                Optional<String> awaited = e instanceof RetriableException ? missingMajority.get() : Optional.empty();
+                Optional<String> noLeaderReason = e instanceof RetriableException ? missingMajority.get() : Optional.empty();
                 // Admin clients retry NOT_CONTROLLER and timeouts, and then report a timeout of their own without this text.
-                response.setErrorCode((awaited.isPresent() ? Errors.INVALID_REQUEST : Errors.forException(e)).code())
-                        .setErrorMessage(awaited.map(why -> "node " + metadata.self().id() + " knows no leader of the metadata quorum: " + why).orElse(e.getMessage()));
+                response.setErrorCode((noLeaderReason.isPresent() ? Errors.INVALID_REQUEST : Errors.forException(e)).code())
+                        .setErrorMessage(noLeaderReason.map(reason -> "node " + metadata.self().id() + " knows no leader of the metadata quorum: " + reason).orElse(e.getMessage()));
             }
             return new UnregisterBrokerResponse(response);
         };

@@ -25,25 +25,25 @@ import org.slf4j.LoggerFactory;
 final class Relay implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
-    private static final int BUFFER = 64 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     /** Connects to the other node. */
     @FunctionalInterface
-    interface Way {
+    interface Dialer {
         /** @param port the port of this relay */
         PeerStream open(int port) throws IOException;
     }
 
     private final int node;
-    private final Way way;
+    private final Dialer dialer;
     private final ServerSocketChannel server;
     private final int port;
-    private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+    private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    Relay(int node, Way way) {
+    Relay(int node, Dialer dialer) {
         this.node = node;
-        this.way = way;
+        this.dialer = dialer;
         try {
             this.server = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             this.port = ((InetSocketAddress) server.getLocalAddress()).getPort();
@@ -61,7 +61,7 @@ final class Relay implements AutoCloseable {
         while (!closed) {
             try {
                 SocketChannel client = server.accept();
-                Thread.ofVirtual().name("relay requests to node " + node).start(() -> lead(client));
+                Thread.ofVirtual().name("relay requests to node " + node).start(() -> forward(client));
             } catch (ClosedChannelException _) {
                 return;
             } catch (IOException | RuntimeException e) {
@@ -71,27 +71,27 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    private void lead(SocketChannel client) {
-        try (client; PeerStream there = way.open(port)) {
+    private void forward(SocketChannel client) {
+        try (client; PeerStream peer = dialer.open(port)) {
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
-            open.add(client);
-            ByteChannel other = there.tls() == null ? there.channel() : there.tls();
+            clients.add(client);
+            ByteChannel remote = peer.tls() == null ? peer.channel() : peer.tls();
             Thread.ofVirtual().name("relay responses from node " + node).start(() -> {
-                copy(other, client);
+                copy(remote, client);
                 close(client);
             });
             if (!closed) {
-                copy(client, other);
+                copy(client, remote);
             }
         } catch (IOException e) {
             LOG.debug("cannot relay a client to node {}: {}", node, e.toString());
         } finally {
-            open.remove(client);
+            clients.remove(client);
         }
     }
 
     private void copy(ByteChannel from, ByteChannel to) {
-        ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
         try {
             while (from.read(buffer) >= 0) {
                 buffer.flip();
@@ -117,6 +117,6 @@ final class Relay implements AutoCloseable {
     public void close() {
         closed = true;
         close(server);
-        open.forEach(Relay::close);
+        clients.forEach(Relay::close);
     }
 }

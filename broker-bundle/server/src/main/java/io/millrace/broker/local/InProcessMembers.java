@@ -35,7 +35,7 @@ public final class InProcessMembers implements AutoCloseable {
     private static final String KIND = "group-member";
 
     /** @param nodeEpoch the registration epoch of the member's node; -1 while that is a single node */
-    private record Joined(int node, long nodeEpoch, String group, String clientId, Map<String, Integer> partitions) {
+    private record Member(int node, long nodeEpoch, String group, String clientId, Map<String, Integer> partitions) {
 
         byte[] bytes() {
             try {
@@ -56,7 +56,7 @@ public final class InProcessMembers implements AutoCloseable {
             }
         }
 
-        static Joined read(byte[] value) {
+        static Member read(byte[] value) {
             try {
                 DataInputStream in = new DataInputStream(new ByteArrayInputStream(value));
                 int node = in.readInt();
@@ -64,59 +64,59 @@ public final class InProcessMembers implements AutoCloseable {
                 String group = in.readUTF();
                 String clientId = in.readUTF();
                 Map<String, Integer> partitions = new TreeMap<>();
-                for (int left = in.readInt(); left > 0; left--) {
+                for (int remaining = in.readInt(); remaining > 0; remaining--) {
                     partitions.put(in.readUTF(), in.readInt());
                 }
-                return new Joined(node, epoch, group, clientId, partitions);
+                return new Member(node, epoch, group, clientId, partitions);
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot decode an in-process group member", e);
             }
         }
 
-        Joined since(long epoch) {
-            return new Joined(node, epoch, group, clientId, partitions);
+        Member withNodeEpoch(long epoch) {
+            return new Member(node, epoch, group, clientId, partitions);
         }
     }
 
-    /** @param keeper the coordinator's partition and leader epoch; null while this is a single node */
-    private record Entered(GroupMember member, LedPartition keeper) {
+    /** @param coordinator the coordinator's partition and leader epoch; null while this is a single node */
+    private record ActiveMember(GroupMember member, LedPartition coordinator) {
     }
 
     private final ClusterMetadata metadata;
     private final Coordinators coordinators;
-    private final Map<String, Joined> own = new ConcurrentHashMap<>();
+    private final Map<String, Member> localMembers = new ConcurrentHashMap<>();
     private final Semaphore signal = new Semaphore(0);
     /** The members of the groups that this node coordinates. Guarded by {@code this}. */
-    private final Map<String, Entered> entered = new HashMap<>();
+    private final Map<String, ActiveMember> active = new HashMap<>();
     private volatile boolean closed;
 
     public InProcessMembers(ClusterMetadata metadata, Coordinators coordinators) {
         this.metadata = metadata;
         this.coordinators = coordinators;
         metadata.onChange(signal::release);
-        Thread.ofVirtual().name("in-process group members").start(this::work);
+        Thread.ofVirtual().name("in-process group members").start(this::run);
     }
 
     /** @see io.millrace.api.broker.Broker#join */
     public GroupMember join(String group, String clientId, Map<String, Integer> partitions) {
         String id = clientId + "-" + UUID.randomUUID();
-        Joined joined = new Joined(metadata.self().id(), -1, group, clientId, partitions);
+        Member joined = new Member(metadata.self().id(), -1, group, clientId, partitions);
         synchronized (this) {
             if (metadata.image().nodes().isEmpty()) {
-                entered.put(id, new Entered(coordinators.join(group, clientId, partitions), null));
+                active.put(id, new ActiveMember(coordinators.join(group, clientId, partitions), null));
             }
-            own.put(id, joined);
+            localMembers.put(id, joined);
         }
         signal.release();
         return () -> leave(id);
     }
 
     private void leave(String id) {
-        if (own.remove(id) == null) {
+        if (localMembers.remove(id) == null) {
             return;
         }
         synchronized (this) {
-            Entered member = entered.remove(id);
+            ActiveMember member = active.remove(id);
             if (member != null) {
                 member.member.close();
             }
@@ -124,7 +124,7 @@ public final class InProcessMembers implements AutoCloseable {
         signal.release();
     }
 
-    private void work() {
+    private void run() {
         try {
             while (true) {
                 signal.acquire();
@@ -135,7 +135,7 @@ public final class InProcessMembers implements AutoCloseable {
                 if (!metadata.image().nodes().isEmpty()) {
                     try {
                         metadata.decide(this::changes);
-                        enter(metadata.image());
+                        reconcile(metadata.image());
                     } catch (RuntimeException e) {
                         LOG.debug("cannot publish in-process group members, will retry: {}", e.toString());
                         Thread.sleep(1_000);
@@ -149,46 +149,46 @@ public final class InProcessMembers implements AutoCloseable {
     }
 
     /** Publishes this node's members, and removes those that have left or whose process has ended. */
-    private List<ValueSet> changes(ClusterImage now) {
-        Map<String, byte[]> known = now.values().of(KIND);
-        long epoch = now.nodes().node(metadata.self().id()).map(NodeImage::epoch).orElse(-1L);
+    private List<ValueSet> changes(ClusterImage image) {
+        Map<String, byte[]> published = image.values().of(KIND);
+        long epoch = image.nodes().node(metadata.self().id()).map(NodeImage::epoch).orElse(-1L);
         List<ValueSet> changes = new ArrayList<>();
-        own.forEach((id, joined) -> {
-            if (!known.containsKey(id)) {
-                changes.add(new ValueSet(KIND, id, joined.since(epoch).bytes()));
+        localMembers.forEach((id, joined) -> {
+            if (!published.containsKey(id)) {
+                changes.add(new ValueSet(KIND, id, joined.withNodeEpoch(epoch).bytes()));
             }
         });
-        known.forEach((id, value) -> {
-            Joined joined = Joined.read(value);
-            boolean isHere = joined.node == metadata.self().id();
-            if (isHere ? !own.containsKey(id) : !now.nodes().isLive(joined.node, joined.nodeEpoch)) {
+        published.forEach((id, value) -> {
+            Member joined = Member.read(value);
+            boolean isLocal = joined.node == metadata.self().id();
+            if (isLocal ? !localMembers.containsKey(id) : !image.nodes().isLive(joined.node, joined.nodeEpoch)) {
                 changes.add(new ValueSet(KIND, id, null));
             }
         });
         return changes;
     }
 
-    private synchronized void enter(ClusterImage image) {
-        Map<String, byte[]> known = image.values().of(KIND);
-        entered.entrySet().removeIf(member -> {
-            byte[] value = known.get(member.getKey());
-            boolean stays = value != null && keeper(Joined.read(value).group).filter(there -> there.equals(member.getValue().keeper)).isPresent();
+    private synchronized void reconcile(ClusterImage image) {
+        Map<String, byte[]> published = image.values().of(KIND);
+        active.entrySet().removeIf(member -> {
+            byte[] value = published.get(member.getKey());
+            boolean stays = value != null && coordinatorOf(Member.read(value).group).filter(current -> current.equals(member.getValue().coordinator)).isPresent();
             if (!stays) {
                 member.getValue().member.close();
             }
             return !stays;
         });
-        known.forEach((id, value) -> {
-            Joined joined = Joined.read(value);
-            if (!entered.containsKey(id)) {
-                keeper(joined.group).ifPresent(keeper ->
-                        entered.put(id, new Entered(coordinators.join(joined.group, joined.clientId, joined.partitions), keeper)));
+        published.forEach((id, value) -> {
+            Member joined = Member.read(value);
+            if (!active.containsKey(id)) {
+                coordinatorOf(joined.group).ifPresent(coordinator ->
+                        active.put(id, new ActiveMember(coordinators.join(joined.group, joined.clientId, joined.partitions), coordinator)));
             }
         });
     }
 
     /** Empty if another node coordinates the group. */
-    private Optional<LedPartition> keeper(String group) {
+    private Optional<LedPartition> coordinatorOf(String group) {
         return metadata.leader(coordinators.groupPartition(group));
     }
 

@@ -49,7 +49,7 @@ public final class LocalPartitions implements LocalLogs {
     @Override
     public Optional<LogReader> reader(String topic, int partition) {
         TopicPartition asked = new TopicPartition(topic, partition);
-        return metadata.leaderNode(asked).isPresent() ? Optional.of(new MovingReader(metadata, brokers, asked)) : Optional.empty();
+        return metadata.leaderNode(asked).isPresent() ? Optional.of(new RoutingReader(metadata, brokers, asked)) : Optional.empty();
     }
 
     @Override

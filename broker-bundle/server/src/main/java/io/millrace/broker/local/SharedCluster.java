@@ -38,12 +38,12 @@ public final class SharedCluster implements Cluster, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedCluster.class);
     private static final String DUTY = "duty";
-    private static final int MOST_BYTES = 1024 * 1024;
+    private static final int MAX_VALUE_BYTES = 1024 * 1024;
 
     private final ClusterMetadata metadata;
     private final BooleanSupplier mayLead;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Set<String> duties = ConcurrentHashMap.newKeySet();
+    private final Set<String> roles = ConcurrentHashMap.newKeySet();
     private final Semaphore signal = new Semaphore(0);
     private volatile boolean closed;
 
@@ -52,7 +52,7 @@ public final class SharedCluster implements Cluster, AutoCloseable {
         this.metadata = metadata;
         this.mayLead = mayLead;
         metadata.onChange(this::changed);
-        Thread.ofVirtual().name("cluster change notifier").start(this::work);
+        Thread.ofVirtual().name("cluster change notifier").start(this::run);
     }
 
     /** Signals that the cluster may have changed. */
@@ -60,7 +60,7 @@ public final class SharedCluster implements Cluster, AutoCloseable {
         signal.release();
     }
 
-    private void work() {
+    private void run() {
         try {
             while (true) {
                 signal.acquire();
@@ -68,15 +68,15 @@ public final class SharedCluster implements Cluster, AutoCloseable {
                 if (closed) {
                     return;
                 }
-                giveAway();
-                listeners.forEach(this::tell);
+                reassignRoles();
+                listeners.forEach(this::notifyListener);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void tell(Runnable listener) {
+    private void notifyListener(Runnable listener) {
         try {
             listener.run();
         } catch (RuntimeException e) {
@@ -85,24 +85,24 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     }
 
     /** Returns the records that keep this node's roles with it when it becomes part of a multi-node cluster. */
-    public List<MetadataRecord> kept() {
-        return duties.stream().sorted().<MetadataRecord>map(duty -> new ValueSet(DUTY, duty, Integer.toString(metadata.self().id()).getBytes(StandardCharsets.UTF_8)))
+    public List<MetadataRecord> initialRoleRecords() {
+        return roles.stream().sorted().<MetadataRecord>map(role -> new ValueSet(DUTY, role, Integer.toString(metadata.self().id()).getBytes(StandardCharsets.UTF_8)))
                 .toList();
     }
 
-    private void giveAway() {
+    private void reassignRoles() {
         if (!isShared() || !mayLead.getAsBoolean()) {
             return;
         }
         try {
-            metadata.decide(now -> {
+            metadata.decide(image -> {
                 Set<String> all = ConcurrentHashMap.newKeySet();
-                all.addAll(duties);
-                all.addAll(now.values().of(DUTY).keySet());
-                List<ValueSet> given = new ArrayList<>();
-                all.stream().filter(duty -> !now.nodes().isLive(holder(now, duty))).sorted()
-                        .forEach(duty -> given.add(new ValueSet(DUTY, duty, Integer.toString(next(now)).getBytes(StandardCharsets.UTF_8))));
-                return given;
+                all.addAll(roles);
+                all.addAll(image.values().of(DUTY).keySet());
+                List<ValueSet> assignments = new ArrayList<>();
+                all.stream().filter(role -> !image.nodes().isLive(holder(image, role))).sorted()
+                        .forEach(role -> assignments.add(new ValueSet(DUTY, role, Integer.toString(leastLoadedNode(image)).getBytes(StandardCharsets.UTF_8))));
+                return assignments;
             });
         } catch (RuntimeException e) {
             LOG.warn("cannot reassign the roles of offline nodes, will retry: {}", e.getMessage());
@@ -112,13 +112,13 @@ public final class SharedCluster implements Cluster, AutoCloseable {
     }
 
     /** @return the live node with the fewest roles, so that roles are balanced */
-    private static int next(ClusterImage now) {
-        return now.nodes().live().stream().min(Comparator.<Integer>comparingLong(node -> now.values().of(DUTY).keySet().stream()
-                .filter(duty -> holder(now, duty) == node).count()).thenComparing(Comparator.naturalOrder())).orElse(-1);
+    private static int leastLoadedNode(ClusterImage image) {
+        return image.nodes().live().stream().min(Comparator.<Integer>comparingLong(node -> image.values().of(DUTY).keySet().stream()
+                .filter(role -> holder(image, role) == node).count()).thenComparing(Comparator.naturalOrder())).orElse(-1);
     }
 
-    private static int holder(ClusterImage image, String duty) {
-        byte[] node = image.values().of(DUTY).get(duty);
+    private static int holder(ClusterImage image, String role) {
+        byte[] node = image.values().of(DUTY).get(role);
         return node == null ? -1 : Integer.parseInt(new String(node, StandardCharsets.UTF_8));
     }
 
@@ -129,16 +129,16 @@ public final class SharedCluster implements Cluster, AutoCloseable {
 
     @Override
     public List<ClusterNode> nodes() {
-        ClusterImage now = metadata.image();
-        return now.nodes().isEmpty() ? List.of(self()) : now.nodes().all().stream().map(this::told).toList();
+        ClusterImage image = metadata.image();
+        return image.nodes().isEmpty() ? List.of(self()) : image.nodes().all().stream().map(this::toClusterNode).toList();
     }
 
     private ClusterNode self() {
         return new ClusterNode(metadata.self().id(), new HostPort(metadata.self().host(), metadata.self().port()).toString(), true);
     }
 
-    private ClusterNode told(NodeImage node) {
-        String address = node.addresses().stream().findFirst().map(there -> new HostPort(there.host(), there.port()).toString()).orElse("");
+    private ClusterNode toClusterNode(NodeImage node) {
+        String address = node.addresses().stream().findFirst().map(first -> new HostPort(first.host(), first.port()).toString()).orElse("");
         return new ClusterNode(node.id(), address, !node.fenced() && (node.id() != metadata.self().id() || mayLead.getAsBoolean()));
     }
 
@@ -152,30 +152,30 @@ public final class SharedCluster implements Cluster, AutoCloseable {
         if (!isShared()) {
             throw new IllegalStateException("a single node does not store cluster-wide values");
         }
-        if (value != null && value.length > MOST_BYTES) {
-            throw new IllegalArgumentException(kind + " " + name + " has " + value.length + " bytes; the limit for a cluster-wide value is " + MOST_BYTES + " bytes");
+        if (value != null && value.length > MAX_VALUE_BYTES) {
+            throw new IllegalArgumentException(kind + " " + name + " has " + value.length + " bytes; the limit for a cluster-wide value is " + MAX_VALUE_BYTES + " bytes");
         }
         metadata.decide(_ -> List.of(new ValueSet(kind, name, value)));
     }
 
     @Override
-    public boolean has(String duty) {
-        boolean isNew = duties.add(duty);
+    public boolean has(String role) {
+        boolean isNew = roles.add(role);
         if (!isShared()) {
             return true;
         }
         if (isNew) {
             changed();
         }
-        return holder(metadata.image(), duty) == metadata.self().id() && mayLead.getAsBoolean();
+        return holder(metadata.image(), role) == metadata.self().id() && mayLead.getAsBoolean();
     }
 
     @Override
-    public ClusterNode holder(String duty) {
+    public ClusterNode holder(String role) {
         if (!isShared()) {
             return self();
         }
-        return metadata.image().nodes().node(holder(metadata.image(), duty)).map(this::told).orElse(null);
+        return metadata.image().nodes().node(holder(metadata.image(), role)).map(this::toClusterNode).orElse(null);
     }
 
     @Override
@@ -185,34 +185,34 @@ public final class SharedCluster implements Cluster, AutoCloseable {
 
     @Override
     public Replication replication() {
-        ClusterImage now = metadata.image();
-        Map<Integer, Integer> leads = new HashMap<>();
+        ClusterImage image = metadata.image();
+        Map<Integer, Integer> leaderCounts = new HashMap<>();
         Set<Integer> awaited = new TreeSet<>();
         int partitions = 0;
-        int lacking = 0;
+        int underReplicated = 0;
         int leaderless = 0;
-        for (TopicImage topic : now.topics()) {
+        for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
-                PartitionState state = now.partition(topic, index);
+                PartitionState state = image.partition(topic, index);
                 partitions++;
-                lacking += state.isr().size() < state.replicas().size() ? 1 : 0;
+                underReplicated += state.isr().size() < state.replicas().size() ? 1 : 0;
                 if (state.hasLeader()) {
-                    leads.merge(state.leader(), 1, Integer::sum);
+                    leaderCounts.merge(state.leader(), 1, Integer::sum);
                 } else {
                     leaderless++;
-                    state.presumedComplete().stream().filter(node -> !now.nodes().isLive(node)).forEach(awaited::add);
+                    state.presumedComplete().stream().filter(node -> !image.nodes().isLive(node)).forEach(awaited::add);
                 }
             }
         }
-        return new Replication(partitions, leads, lacking, leaderless, awaited);
+        return new Replication(partitions, leaderCounts, underReplicated, leaderless, awaited);
     }
 
     @Override
-    public List<Lagging> lagging(int most) {
-        ClusterImage now = metadata.image();
-        return now.topics().stream().sorted(Comparator.comparing(TopicImage::name))
-                .flatMap(topic -> IntStream.range(0, topic.partitions()).mapToObj(index -> lagging(topic.name(), index, now.partition(topic, index))))
-                .filter(partition -> !partition.behind().isEmpty()).limit(most).toList();
+    public List<Lagging> lagging(int limit) {
+        ClusterImage image = metadata.image();
+        return image.topics().stream().sorted(Comparator.comparing(TopicImage::name))
+                .flatMap(topic -> IntStream.range(0, topic.partitions()).mapToObj(index -> lagging(topic.name(), index, image.partition(topic, index))))
+                .filter(partition -> !partition.behind().isEmpty()).limit(limit).toList();
     }
 
     private static Lagging lagging(String topic, int index, PartitionState state) {

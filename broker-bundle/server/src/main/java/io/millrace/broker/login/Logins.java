@@ -9,18 +9,18 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 public interface Logins {
 
     /** Receives the reason for a failed authentication. It is logged, not sent to the client. */
-    interface Reason {
-        void because(String reason);
+    interface FailureReason {
+        void set(String reason);
     }
 
     /** SASL mechanisms, the strongest first. */
     List<String> mechanisms();
 
     /** @param mechanism one of {@link #mechanisms} */
-    SaslServer server(String mechanism, Reason reason);
+    SaslServer server(String mechanism, FailureReason reason);
 
     /** Returns the principal that a completed SASL server has authenticated. */
-    KafkaPrincipal principal(SaslServer complete);
+    KafkaPrincipal principal(SaslServer server);
 
     /** Returns the maximum session lifetime in milliseconds; empty for no limit. */
     default Optional<Long> lifetimeMillis() {

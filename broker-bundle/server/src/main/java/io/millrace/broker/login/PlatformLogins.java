@@ -63,14 +63,14 @@ public final class PlatformLogins implements Logins {
     }
 
     @Override
-    public SaslServer server(String mechanism, Reason reason) {
-        return new PlainSaslServer(callbacks -> answer(callbacks, reason));
+    public SaslServer server(String mechanism, FailureReason reason) {
+        return new PlainSaslServer(callbacks -> handleCallbacks(callbacks, reason));
     }
 
-    private void answer(Callback[] callbacks, Reason reason) throws UnsupportedCallbackException {
+    private void handleCallbacks(Callback[] callbacks, FailureReason reason) throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
             switch (callback) {
-                case NameCallback name -> reason.because(name.getDefaultName() + " is not an in-process client; other clients must use another listener");
+                case NameCallback name -> reason.set(name.getDefaultName() + " is not an in-process client; other clients must use another listener");
                 case PlainAuthenticateCallback password -> password.authenticated(MessageDigest.isEqual(secret.getBytes(StandardCharsets.US_ASCII),
                         new String(password.password()).getBytes(StandardCharsets.UTF_8)));
                 default -> throw new UnsupportedCallbackException(callback);
@@ -79,8 +79,8 @@ public final class PlatformLogins implements Logins {
     }
 
     @Override
-    public KafkaPrincipal principal(SaslServer complete) {
-        Identity identity = Identity.parse(complete.getAuthorizationID());
+    public KafkaPrincipal principal(SaslServer server) {
+        Identity identity = Identity.parse(server.getAuthorizationID());
         String[] parts = identity.principal().split(":", 2);
         return identity.host().isEmpty() ? new KafkaPrincipal(parts[0], parts[1])
                 : new RemotePrincipal(parts[0], parts[1], identity.host());

@@ -29,8 +29,8 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
  */
 public record UserChanges(List<MetadataRecord> records, Map<String, ApiException> results) {
 
-    private static final int MOST_ITERATIONS = 16_384;
-    private static final int LONGEST_NAME = 1_000;
+    private static final int MAX_ITERATIONS = 16_384;
+    private static final int MAX_NAME_LENGTH = 1_000;
     private static final Pattern CONTROL = Pattern.compile(".*\\p{Cntrl}.*", Pattern.DOTALL);
 
     public static UserChanges of(AlterUserScramCredentialsRequestData request, ClusterImage image) {
@@ -83,8 +83,8 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
         if (upsertion.iterations() < mechanism.minIterations()) {
             throw new UnacceptableCredentialException("Too few iterations: " + upsertion.iterations() + "; at least " + mechanism.minIterations());
         }
-        if (upsertion.iterations() > MOST_ITERATIONS) {
-            throw new UnacceptableCredentialException("Too many iterations: " + upsertion.iterations() + "; at most " + MOST_ITERATIONS);
+        if (upsertion.iterations() > MAX_ITERATIONS) {
+            throw new UnacceptableCredentialException("Too many iterations: " + upsertion.iterations() + "; at most " + MAX_ITERATIONS);
         }
         checkName(upsertion.name());
         try {
@@ -98,8 +98,8 @@ public record UserChanges(List<MetadataRecord> records, Map<String, ApiException
 
     /** @throws UnacceptableCredentialException if the user name is invalid */
     public static void checkName(String user) {
-        if (user.isBlank() || user.length() > LONGEST_NAME || CONTROL.matcher(user).matches()) {
-            throw new UnacceptableCredentialException("Username must have 1 to " + LONGEST_NAME + " characters and no control characters");
+        if (user.isBlank() || user.length() > MAX_NAME_LENGTH || CONTROL.matcher(user).matches()) {
+            throw new UnacceptableCredentialException("Username must have 1 to " + MAX_NAME_LENGTH + " characters and no control characters");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.millrace.broker.login;
 
-import io.millrace.broker.delegation.TokenLogins;
+import io.millrace.broker.delegation.DelegationTokenLogins;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
@@ -23,52 +23,52 @@ import org.apache.kafka.common.security.token.delegation.internals.DelegationTok
  *
  * @param mechanisms the enabled mechanisms
  * @param lifetimeMillis {@code connections.max.reauth.ms}; empty for no limit
- * @param tokens null unless OAUTHBEARER is enabled
- * @param delegated authenticates clients with delegation tokens
+ * @param oauthTokens null unless OAUTHBEARER is enabled
+ * @param delegationTokens authenticates clients with delegation tokens
  */
-public record UserLogins(Users users, List<String> mechanisms, Optional<Long> lifetimeMillis, Tokens tokens, TokenLogins delegated) implements Logins {
+public record UserLogins(Users users, List<String> mechanisms, Optional<Long> lifetimeMillis, OAuthTokens oauthTokens, DelegationTokenLogins delegationTokens) implements Logins {
 
     public UserLogins {
         mechanisms = List.copyOf(mechanisms);
     }
 
     @Override
-    public SaslServer server(String mechanism, Reason reason) {
+    public SaslServer server(String mechanism, FailureReason reason) {
         if (mechanism.equals(PlainSaslServer.PLAIN_MECHANISM)) {
-            return new PlainSaslServer(callbacks -> answer(null, callbacks, reason));
+            return new PlainSaslServer(callbacks -> handleCallbacks(null, callbacks, reason));
         }
-        if (mechanism.equals(Tokens.MECHANISM)) {
-            return tokens.server(reason);
+        if (mechanism.equals(OAuthTokens.MECHANISM)) {
+            return oauthTokens.server(reason);
         }
         try {
             ScramMechanism scram = ScramMechanism.forMechanismName(mechanism);
-            return new ScramSaslServer(scram, Map.of(), callbacks -> answer(scram, callbacks, reason));
+            return new ScramSaslServer(scram, Map.of(), callbacks -> handleCallbacks(scram, callbacks, reason));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private void answer(ScramMechanism scram, Callback[] callbacks, Reason reason) throws UnsupportedCallbackException {
+    private void handleCallbacks(ScramMechanism scram, Callback[] callbacks, FailureReason reason) throws UnsupportedCallbackException {
         String user = "";
         for (Callback callback : callbacks) {
             switch (callback) {
                 case NameCallback name -> {
                     user = name.getDefaultName();
-                    reason.because(users.exists(user) ? "the password of user " + user + " is wrong" : "unknown user " + user);
+                    reason.set(users.exists(user) ? "the password of user " + user + " is wrong" : "unknown user " + user);
                 }
-                case DelegationTokenCredentialCallback token -> reason.because(delegated.answer(scram, user, token) ? "the HMAC of delegation token " + user + " is wrong"
+                case DelegationTokenCredentialCallback token -> reason.set(delegationTokens.supplyCredential(scram, user, token) ? "the HMAC of delegation token " + user + " is wrong"
                         : "delegation token " + user + " does not exist or has expired");
                 case ScramCredentialCallback credential -> credential.scramCredential(users.credentialOrDecoy(scram, user));
-                case PlainAuthenticateCallback password -> password.authenticated(users.isPassword(user, password.password()));
+                case PlainAuthenticateCallback password -> password.authenticated(users.verifyPassword(user, password.password()));
                 default -> throw new UnsupportedCallbackException(callback);
             }
         }
     }
 
     @Override
-    public KafkaPrincipal principal(SaslServer complete) {
-        boolean byToken = ScramMechanism.isScram(complete.getMechanismName())
-                && Boolean.parseBoolean((String) complete.getNegotiatedProperty(ScramLoginModule.TOKEN_AUTH_CONFIG));
-        return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, complete.getAuthorizationID(), byToken);
+    public KafkaPrincipal principal(SaslServer server) {
+        boolean byToken = ScramMechanism.isScram(server.getMechanismName())
+                && Boolean.parseBoolean((String) server.getNegotiatedProperty(ScramLoginModule.TOKEN_AUTH_CONFIG));
+        return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, server.getAuthorizationID(), byToken);
     }
 }

@@ -29,10 +29,10 @@ public final class Users {
     /** The SCRAM iteration count for new passwords. */
     public static final int ITERATIONS = 8192;
     static final String KIND = "user-credential";
-    private static final int MOST_REMEMBERED = 1_000;
+    private static final int MAX_CACHED = 1_000;
 
     /** The digest of a verified password, and the credential that verified it. */
-    private record Recognised(ScramCredential credential, byte[] digest) {
+    private record VerifiedPassword(ScramCredential credential, byte[] digest) {
     }
 
     private final Supplier<ClusterImage> image;
@@ -40,12 +40,12 @@ public final class Users {
     /**
      * A cache by user, so that repeated authentication does not cost thousands of iterations each. Guarded by itself.
      */
-    private final Map<String, Recognised> recognised = new LinkedHashMap<>() {
+    private final Map<String, VerifiedPassword> verified = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Recognised> eldest) {
-            return size() > MOST_REMEMBERED;
+        protected boolean removeEldestEntry(Map.Entry<String, VerifiedPassword> eldest) {
+            return size() > MAX_CACHED;
         }
     };
 
@@ -130,36 +130,36 @@ public final class Users {
     }
 
     /** Whether the password is the user's. The first check takes some milliseconds. */
-    public boolean isPassword(String user, char[] password) {
+    public boolean verifyPassword(String user, char[] password) {
         if (password.length == 0) {
             // No user has an empty password, and it is not a valid HMAC key.
             return false;
         }
-        ScramMechanism mechanism = Arrays.stream(ScramMechanism.values()).filter(one -> credential(image.get(), one, user).isPresent()).findFirst()
+        ScramMechanism mechanism = Arrays.stream(ScramMechanism.values()).filter(candidate -> credential(image.get(), candidate, user).isPresent()).findFirst()
                 .orElse(ScramMechanism.SCRAM_SHA_256);
         ScramCredential credential = credentialOrDecoy(mechanism, user);
         try {
             ScramFormatter formatter = new ScramFormatter(mechanism);
             byte[] digest = formatter.hmac(secret, new String(password).getBytes(StandardCharsets.UTF_8));
-            if (isRecognised(user, credential, digest)) {
+            if (isCached(user, credential, digest)) {
                 return true;
             }
             byte[] salted = formatter.saltedPassword(new String(password), credential.salt(), credential.iterations());
-            boolean fits = MessageDigest.isEqual(formatter.storedKey(formatter.clientKey(salted)), credential.storedKey());
-            if (fits) {
-                synchronized (recognised) {
-                    recognised.put(user, new Recognised(credential, digest));
+            boolean matches = MessageDigest.isEqual(formatter.storedKey(formatter.clientKey(salted)), credential.storedKey());
+            if (matches) {
+                synchronized (verified) {
+                    verified.put(user, new VerifiedPassword(credential, digest));
                 }
             }
-            return fits;
+            return matches;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private boolean isRecognised(String user, ScramCredential credential, byte[] digest) {
-        synchronized (recognised) {
-            Recognised last = recognised.get(user);
+    private boolean isCached(String user, ScramCredential credential, byte[] digest) {
+        synchronized (verified) {
+            VerifiedPassword last = verified.get(user);
             return last != null && Arrays.equals(last.credential.storedKey(), credential.storedKey()) && MessageDigest.isEqual(last.digest, digest);
         }
     }

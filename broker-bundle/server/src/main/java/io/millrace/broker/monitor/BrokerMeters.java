@@ -48,7 +48,7 @@ public final class BrokerMeters implements MeterSource {
     @Override
     public void tell(Meters meters) {
         new NodeMeters(metadata, store, handlers).tell(meters);
-        replicas.tell(meters);
+        replicas.register(meters);
         sockets.tell(meters);
         quotas.tell(meters);
         new RequestMeters(handlers.metrics().requests()).tell(meters);
@@ -56,7 +56,7 @@ public final class BrokerMeters implements MeterSource {
         PartitionMeters partitions = new PartitionMeters();
         for (PartitionLog log : store.logs()) {
             partitions.tell(meters, log);
-            replicas.tell(meters, log);
+            replicas.register(meters, log);
         }
         coordinators.tell(meters);
         cleaner.ifPresent(running -> new CleanerMeters(running, store.folder()).tell(meters));

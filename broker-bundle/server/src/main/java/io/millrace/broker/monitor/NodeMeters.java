@@ -44,7 +44,7 @@ final class NodeMeters {
         meters.distribution(FLUSH_RECORDS, Tags.NONE, store.flushTimes().records());
 
         gauge(meters, "server", "KafkaServer", "BrokerState", "3 while the broker is running.", () -> RUNNING);
-        meters.counter(AUDIT_LOST, Tags.NONE, Audit::countLost);
+        meters.counter(AUDIT_LOST, Tags.NONE, Audit::lostCount);
         replicas(meters);
         sessions(meters);
     }

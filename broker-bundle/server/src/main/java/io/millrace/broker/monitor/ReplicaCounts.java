@@ -27,14 +27,14 @@ record ReplicaCounts(int partitions, int leaderless, int notPreferred, int led, 
                 Assigned assigned = Assigned.of(image, topic, index);
                 PartitionState state = assigned.state();
                 counts[0]++;
-                counts[1] += one(!state.hasLeader());
-                counts[2] += one(state.leader() != state.replicas().getFirst());
+                counts[1] += toInt(!state.hasLeader());
+                counts[2] += toInt(state.leader() != state.replicas().getFirst());
                 if (state.leader() == node) {
                     counts[3]++;
-                    counts[4] += one(isUnderReplicated(state));
-                    counts[5] += one(!assigned.hasEnoughInSync());
-                    counts[6] += one(state.isr().size() == assigned.minIsr());
-                    counts[7] += one(!state.adding().isEmpty() || !state.removing().isEmpty());
+                    counts[4] += toInt(isUnderReplicated(state));
+                    counts[5] += toInt(!assigned.hasEnoughInSync());
+                    counts[6] += toInt(state.isr().size() == assigned.minIsr());
+                    counts[7] += toInt(!state.adding().isEmpty() || !state.removing().isEmpty());
                 }
             }
         }
@@ -46,7 +46,7 @@ record ReplicaCounts(int partitions, int leaderless, int notPreferred, int led, 
         return state.isr().size() < state.establishedReplicaCount();
     }
 
-    private static int one(boolean counts) {
+    private static int toInt(boolean counts) {
         return counts ? 1 : 0;
     }
 }

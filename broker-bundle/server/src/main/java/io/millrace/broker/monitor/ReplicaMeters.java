@@ -22,18 +22,18 @@ import org.apache.kafka.common.TopicPartition;
 /** Replica and leadership metrics, under the names of Kafka's ReplicaManager, KafkaController and Partition. */
 final class ReplicaMeters {
 
-    private static final Map<Meter, ToDoubleFunction<Assigned>> OF_LED = new LinkedHashMap<>();
+    private static final Map<Meter, ToDoubleFunction<Assigned>> LEADER_GAUGES = new LinkedHashMap<>();
 
     static {
-        ofLed("UnderReplicated", "1 on the leader if a replica is not in the ISR.", assigned -> ReplicaCounts.isUnderReplicated(assigned.state()) ? 1 : 0);
-        ofLed("UnderMinIsr", "1 on the leader if the ISR is below min.insync.replicas, so that acks=all is rejected.", assigned -> assigned.hasEnoughInSync() ? 0 : 1);
-        ofLed("InSyncReplicasCount", "Size of the ISR, reported by the leader.", assigned -> assigned.state().isr().size());
-        ofLed("ReplicasCount", "Number of replicas, reported by the leader.", assigned -> assigned.state().establishedReplicaCount());
+        leaderGauge("UnderReplicated", "1 on the leader if a replica is not in the ISR.", assigned -> ReplicaCounts.isUnderReplicated(assigned.state()) ? 1 : 0);
+        leaderGauge("UnderMinIsr", "1 on the leader if the ISR is below min.insync.replicas, so that acks=all is rejected.", assigned -> assigned.hasEnoughInSync() ? 0 : 1);
+        leaderGauge("InSyncReplicasCount", "Size of the ISR, reported by the leader.", assigned -> assigned.state().isr().size());
+        leaderGauge("ReplicasCount", "Number of replicas, reported by the leader.", assigned -> assigned.state().establishedReplicaCount());
     }
 
     private final ClusterMetadata metadata;
     private final IntSupplier controller;
-    private ClusterImage counted;
+    private ClusterImage countedImage;
     private ReplicaCounts counts;
 
     /** @param controller supplies the node ID of the active controller */
@@ -42,21 +42,21 @@ final class ReplicaMeters {
         this.controller = controller;
     }
 
-    private static void ofLed(String name, String help, ToDoubleFunction<Assigned> value) {
-        OF_LED.put(KafkaName.gauge("cluster", "Partition", name, help).as("kafka.cluster:type=Partition,name=" + name + ",topic={topic},partition={partition}"), value);
+    private static void leaderGauge(String name, String help, ToDoubleFunction<Assigned> value) {
+        LEADER_GAUGES.put(KafkaName.gauge("cluster", "Partition", name, help).as("kafka.cluster:type=Partition,name=" + name + ",topic={topic},partition={partition}"), value);
     }
 
-    void tell(Meters meters) {
-        replicas(meters, "LeaderCount", "Partitions that this node leads.", ReplicaCounts::led);
-        replicas(meters, "UnderReplicatedPartitions", "Partitions led by this node with a replica that is not in the ISR.", ReplicaCounts::underReplicated);
-        replicas(meters, "UnderMinIsrPartitionCount", "Partitions led by this node whose ISR is below min.insync.replicas, so that acks=all is rejected.", ReplicaCounts::underMinIsr);
-        replicas(meters, "AtMinIsrPartitionCount", "Partitions led by this node whose ISR is exactly at min.insync.replicas.", ReplicaCounts::atMinIsr);
-        replicas(meters, "ReassigningPartitions", "Partitions led by this node that are being reassigned.", ReplicaCounts::reassigning);
+    void register(Meters meters) {
+        replicaManagerGauge(meters, "LeaderCount", "Partitions that this node leads.", ReplicaCounts::led);
+        replicaManagerGauge(meters, "UnderReplicatedPartitions", "Partitions led by this node with a replica that is not in the ISR.", ReplicaCounts::underReplicated);
+        replicaManagerGauge(meters, "UnderMinIsrPartitionCount", "Partitions led by this node whose ISR is below min.insync.replicas, so that acks=all is rejected.", ReplicaCounts::underMinIsr);
+        replicaManagerGauge(meters, "AtMinIsrPartitionCount", "Partitions led by this node whose ISR is exactly at min.insync.replicas.", ReplicaCounts::atMinIsr);
+        replicaManagerGauge(meters, "ReassigningPartitions", "Partitions led by this node that are being reassigned.", ReplicaCounts::reassigning);
 
         meters.gauge(controller("ActiveControllerCount", "1 on the active controller."), Tags.NONE, () -> controller.getAsInt() == metadata.self().id() ? 1 : 0);
         meters.gauge(controller("OfflinePartitionsCount", "Partitions without a working leader."), Tags.NONE,
-                () -> now().leaderless() + metadata.offlinePartitions());
-        meters.gauge(controller("PreferredReplicaImbalanceCount", "Partitions whose leader is not the preferred replica."), Tags.NONE, () -> now().notPreferred());
+                () -> currentCounts().leaderless() + metadata.offlinePartitions());
+        meters.gauge(controller("PreferredReplicaImbalanceCount", "Partitions whose leader is not the preferred replica."), Tags.NONE, () -> currentCounts().notPreferred());
         meters.gauge(controller("ActiveBrokerCount", "Live nodes."), Tags.NONE, () -> {
             ClusterNodes nodes = metadata.image().nodes();
             return nodes.isEmpty() ? 1 : nodes.live().size();
@@ -64,17 +64,17 @@ final class ReplicaMeters {
         meters.gauge(controller("FencedBrokerCount", "Fenced nodes."), Tags.NONE,
                 () -> metadata.image().nodes().all().stream().filter(NodeImage::fenced).count());
         meters.gauge(controller("GlobalTopicCount", "Topics."), Tags.NONE, () -> metadata.image().topics().size());
-        meters.gauge(controller("GlobalPartitionCount", "Partitions."), Tags.NONE, () -> now().partitions());
+        meters.gauge(controller("GlobalPartitionCount", "Partitions."), Tags.NONE, () -> currentCounts().partitions());
     }
 
-    void tell(Meters meters, PartitionLog log) {
+    void register(Meters meters, PartitionLog log) {
         TopicPartition partition = log.topicPartition();
         Tags tags = Tags.of("topic", partition.topic(), "partition", Integer.toString(partition.partition()));
-        OF_LED.forEach((meter, value) -> meters.gauge(meter, tags, () -> led(log).map(value::applyAsDouble).orElse(0.0)));
+        LEADER_GAUGES.forEach((meter, value) -> meters.gauge(meter, tags, () -> assignmentIfLeader(log).map(value::applyAsDouble).orElse(0.0)));
     }
 
     /** Empty if another node leads the partition or its disk has failed. */
-    private Optional<Assigned> led(PartitionLog log) {
+    private Optional<Assigned> assignmentIfLeader(PartitionLog log) {
         ClusterImage image = metadata.image();
         return image.topic(log.topicId()).filter(topic -> log.isOnline() && log.topicPartition().partition() < topic.partitions())
                 .map(topic -> Assigned.of(image, topic, log.topicPartition().partition())).filter(assigned -> leads(assigned.state()));
@@ -88,16 +88,16 @@ final class ReplicaMeters {
         return KafkaName.gauge("controller", "KafkaController", name, help);
     }
 
-    private void replicas(Meters meters, String name, String help, ToIntFunction<ReplicaCounts> value) {
-        meters.gauge(KafkaName.gauge("server", "ReplicaManager", name, help), Tags.NONE, () -> value.applyAsInt(now()));
+    private void replicaManagerGauge(Meters meters, String name, String help, ToIntFunction<ReplicaCounts> value) {
+        meters.gauge(KafkaName.gauge("server", "ReplicaManager", name, help), Tags.NONE, () -> value.applyAsInt(currentCounts()));
     }
 
     /** Counts once per image, for all metrics. */
-    private synchronized ReplicaCounts now() {
+    private synchronized ReplicaCounts currentCounts() {
         ClusterImage image = metadata.image();
-        if (image != counted) {
+        if (image != countedImage) {
             counts = ReplicaCounts.of(image, metadata.self().id());
-            counted = image;
+            countedImage = image;
         }
         return counts;
     }

@@ -12,7 +12,7 @@ import java.util.List;
 /** Reports problems that replication cannot fix by itself, apart from stopped nodes. */
 public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck {
 
-    private static final int MAX_NAMED = 5;
+    private static final int MAX_LISTED = 5;
 
     @Override
     public List<Finding> findings() {
@@ -21,7 +21,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
             return List.of();
         }
         List<String> incomplete = new ArrayList<>();
-        List<String> vacant = new ArrayList<>();
+        List<String> underAssigned = new ArrayList<>();
         for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
                 PartitionState state = image.partition(topic, index);
@@ -30,7 +30,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
                 }
                 if (state.replicas().stream()
                         .anyMatch(node -> image.nodes().node(node).isEmpty() && !state.removing().contains(node))) {
-                    vacant.add(topic.name() + "-" + index);
+                    underAssigned.add(topic.name() + "-" + index);
                 }
             }
         }
@@ -42,7 +42,7 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
         List<Finding> findings = new ArrayList<>();
         add(findings, "without a complete replica", incomplete, "every replica that had all acknowledged records has"
                 + " lost some; start all replicas, then elect the longest log with 'millrace cluster elect --unclean'");
-        add(findings, "below the replication factor", vacant,
+        add(findings, "below the replication factor", underAssigned,
                 "a replica was on an unregistered node; add a node, or reassign to fewer replicas");
         add(findings, "damaged on this node", damaged, "records are missing or corrupt; they are copied again as soon"
                 + " as another replica is in sync; without another replica, the only fix is to delete them");
@@ -55,9 +55,9 @@ public record ReplicationHealth(ClusterMetadata metadata) implements HealthCheck
 
     private static void add(List<Finding> findings, String name, List<String> partitions, String advice) {
         if (!partitions.isEmpty()) {
-            String named = String.join(", ", partitions.subList(0, Math.min(MAX_NAMED, partitions.size())));
-            String more = partitions.size() > MAX_NAMED ? " and " + (partitions.size() - MAX_NAMED) + " more" : "";
-            findings.add(new Finding("partitions", name, State.DEGRADED, named + more + ": " + advice));
+            String listed = String.join(", ", partitions.subList(0, Math.min(MAX_LISTED, partitions.size())));
+            String more = partitions.size() > MAX_LISTED ? " and " + (partitions.size() - MAX_LISTED) + " more" : "";
+            findings.add(new Finding("partitions", name, State.DEGRADED, listed + more + ": " + advice));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.broker.network;
 import io.millrace.broker.access.Audit;
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.handler.Handlers;
-import io.millrace.broker.login.SaslLogin;
+import io.millrace.broker.login.SaslSession;
 import io.millrace.broker.metrics.RequestTimer;
 import io.millrace.broker.network.Answers.UnansweredException;
 import io.millrace.broker.quota.Quotas;
@@ -57,11 +57,11 @@ final class Connection {
     private final Throttle throttle;
     private final SystemReaders systemReaders;
     private final Consumer<Connection> ended;
-    private final Entrance entrance;
-    private final Entering entering;
-    private final Entry entry;
+    private final ListenerSecurity entrance;
+    private final PendingHandshakes entering;
+    private final Handshake entry;
     /** Null where nobody logs in. As what follows, the reader's, whichever thread that is. */
-    private final SaslLogin login;
+    private final SaslSession login;
     private Caller caller;
     private boolean readBySystem;
     /** The threads that there are, and an answer that will start one. */
@@ -77,11 +77,11 @@ final class Connection {
      *
      * @param entering those whose clients are not known yet
      */
-    record Place(Endpoint endpoint, Entrance entrance, Entering entering, Handlers handlers, Quotas quotas, ConnectionLimits limits, NetworkMemory memory,
+    record Place(Endpoint endpoint, ListenerSecurity entrance, PendingHandshakes entering, Handlers handlers, Quotas quotas, ConnectionLimits limits, NetworkMemory memory,
             SystemReaders systemReaders) {
 
         /** For who came another way. */
-        Place of(Endpoint other, Entrance otherEntrance) {
+        Place of(Endpoint other, ListenerSecurity otherEntrance) {
             return new Place(other, otherEntrance, entering, handlers, quotas, limits, memory, systemReaders);
         }
     }
@@ -107,8 +107,8 @@ final class Connection {
         TlsChannel tls = entrance.tls() == null ? agreed : new TlsChannel(channel, entrance.tls()::engine);
         TransferableChannel output = tls == null ? new SocketOutput(channel, this::progressed) : new TlsOutput(tls, this::progressed);
         this.frames = new FrameReader(tls == null ? channel : tls, maxRequestBytes, account);
-        this.login = entrance.logins() == null ? null : new SaslLogin(entrance.logins());
-        this.entry = entrance.isOpen() ? null : new Entry(entrance, new Entry.Wire(tls, frames, account, output), client, endpoint, handlers);
+        this.login = entrance.logins() == null ? null : new SaslSession(entrance.logins());
+        this.entry = entrance.needsNoHandshake() ? null : new Handshake(entrance, new Handshake.Wire(tls, frames, account, output), client, endpoint, handlers);
         this.throttle = new Throttle(handlers, place.quotas);
         this.answers = new Answers(this, handlers, account, unsent, output, place.limits.maxInFlight());
         progressed();
@@ -117,7 +117,7 @@ final class Connection {
     void start() {
         if (entry != null) {
             // On the acceptor's thread: readers start in any order, and the oldest connection is the one to evict.
-            entering.begun(this);
+            entering.add(this);
         }
         expectThread();
         start(Thread.ofVirtual(), "reader " + peer, this::enter);
@@ -131,19 +131,19 @@ final class Connection {
         }
         enteringSince = System.nanoTime() | 1;
         try {
-            caller = entrance.callers().caller(entry.principal(login), client);
+            caller = entrance.callers().caller(entry.authenticate(login), client);
             frames.limit(maxRequestBytes);
-        } catch (Entry.RefusedException refused) {
-            entering.tell(this, endpoint.listener(), client.getHostAddress(), refused.getMessage());
+        } catch (Handshake.RejectedException refused) {
+            entering.logFailure(this, endpoint.listener(), client.getHostAddress(), refused.getMessage());
         } catch (MalformedRequestException malformed) {
-            entering.tell(this, endpoint.listener(), client.getHostAddress(), malformed.getMessage());
+            entering.logFailure(this, endpoint.listener(), client.getHostAddress(), malformed.getMessage());
         } catch (IOException gone) {
             LOG.debug("client {}: {}", peer, gone.toString());
         } catch (RuntimeException | Error broken) {
             LOG.error("client {}: handshake failed unexpectedly", peer, broken);
         } finally {
             enteringSince = 0;
-            entering.ended(this, caller != null);
+            entering.remove(this, caller != null);
             if (caller == null) {
                 close();
             }
@@ -197,7 +197,7 @@ final class Connection {
             for (ByteBuffer frame; !goesOn && (frame = next()) != null; ) {
                 answers.add(handle(frame));
                 if (login != null && login.failure() != null) {
-                    LOG.warn("client {}: {} failed to re-authenticate: {}", peer, Audit.line(caller.name()), Audit.line(login.failure()));
+                    LOG.warn("client {}: {} failed to re-authenticate: {}", peer, Audit.sanitize(caller.name()), Audit.sanitize(login.failure()));
                     draining = true;
                     return;
                 }
@@ -271,9 +271,9 @@ final class Connection {
     /** @return null if that is not what the client wants */
     private AbstractResponse loginAgain(Call call) throws MalformedRequestException {
         long now = System.currentTimeMillis();
-        AbstractResponse response = Entry.login(login, call, now);
-        if (response == null && login.isOver(now)) {
-            throw new MalformedRequestException("the session of " + Audit.line(caller.name()) + " has expired (connections.max.reauth.ms, or the expiry of its token)");
+        AbstractResponse response = Handshake.handleSasl(login, call, now);
+        if (response == null && login.isExpired(now)) {
+            throw new MalformedRequestException("the session of " + Audit.sanitize(caller.name()) + " has expired (connections.max.reauth.ms, or the expiry of its token)");
         }
         return response;
     }

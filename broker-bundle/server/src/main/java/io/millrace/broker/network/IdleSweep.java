@@ -52,8 +52,8 @@ final class IdleSweep implements IdleCounts {
                 LOG.debug("{}: closed, idle for {} ms (connections.max.idle.ms)", connection, limits.maxIdleMillis());
                 idle.increment();
                 connection.close();
-            } else if (connection.entersFor(Entering.LIMIT)) {
-                LOG.warn("{}: closed, the client did not authenticate within {} s", connection, TimeUnit.NANOSECONDS.toSeconds(Entering.LIMIT));
+            } else if (connection.entersFor(PendingHandshakes.TIMEOUT_NANOS)) {
+                LOG.warn("{}: closed, the client did not authenticate within {} s", connection, TimeUnit.NANOSECONDS.toSeconds(PendingHandshakes.TIMEOUT_NANOS));
                 idle.increment();
                 connection.close();
             } else if (connection.owesRequestFor(maxFrame)) {

@@ -44,7 +44,7 @@ public final class Listener implements AutoCloseable {
     private volatile Admission admission;
     private volatile Acceptor acceptor;
     private volatile Connection.Place place;
-    private final Entering entering = new Entering();
+    private final PendingHandshakes entering = new PendingHandshakes();
 
     private Listener(List<ServerSocketChannel> servers, ConnectionLimits limits, NetworkMemory memory) {
         this.servers = servers;
@@ -143,11 +143,11 @@ public final class Listener implements AutoCloseable {
 
     /** Serves everybody, without encryption. @param told to those who connect here */
     public void accept(Endpoint told, Handlers requests, Quotas inForce) {
-        accept(told, Entrance.OPEN, requests, inForce);
+        accept(told, ListenerSecurity.UNSECURED, requests, inForce);
     }
 
     /** @param told to those who connect here */
-    public void accept(Endpoint told, Entrance entrance, Handlers requests, Quotas inForce) {
+    public void accept(Endpoint told, ListenerSecurity entrance, Handlers requests, Quotas inForce) {
         endpoint = told;
         place = new Connection.Place(told, entrance, entering, requests, inForce, limits, memory, systemReaders);
         admission = new Admission(told, inForce, () -> rules);
@@ -191,12 +191,12 @@ public final class Listener implements AutoCloseable {
 
     /** Clients that passed the listener's entrance. */
     long admitted() {
-        return entering.admitted();
+        return entering.succeeded();
     }
 
     /** Clients that did not. */
     long turnedAway() {
-        return entering.refused();
+        return entering.failed();
     }
 
     /** Why connections were closed for doing nothing. */
@@ -234,7 +234,7 @@ public final class Listener implements AutoCloseable {
      * @param agreed through which both sides speak already; null if nothing is encrypted
      * @param told   to this client
      */
-    public void serve(SocketChannel channel, TlsChannel agreed, Endpoint told, Entrance entrance) throws IOException, InterruptedException {
+    public void serve(SocketChannel channel, TlsChannel agreed, Endpoint told, ListenerSecurity entrance) throws IOException, InterruptedException {
         CountDownLatch end = new CountDownLatch(1);
         Connection connection = new Connection(channel, agreed, place.of(told, entrance), ended -> {
             connections.remove(ended);

@@ -26,7 +26,7 @@ public final class LocalConnection {
     private final Throttle throttle;
     private final String clientId;
     private final Caller caller;
-    private int correlation;
+    private int correlationId;
 
     /**
      * @param clientId selects the quotas
@@ -46,15 +46,15 @@ public final class LocalConnection {
      *
      * @param bytes size of the request
      */
-    public Reply serve(AbstractRequest request, int bytes) {
+    public PendingResponse serve(AbstractRequest request, int bytes) {
         throttle.awaitUnmuted();
         ApiKeys api = request.apiKey();
-        Call call = new Call(new RequestHeader(api, request.version(), clientId, ++correlation), request, InetAddress.getLoopbackAddress(), endpoint, caller);
+        Call call = new Call(new RequestHeader(api, request.version(), clientId, ++correlationId), request, InetAddress.getLoopbackAddress(), endpoint, caller);
         RequestTimer timer = new RequestTimer(bytes, System.nanoTime());
         timer.decoded();
         Answer answer = throttle.handle(call, bytes);
         timer.handled();
-        return new Reply(call, answer, timer);
+        return new PendingResponse(call, answer, timer);
     }
 
     /** Ends all throttling. May be called by any thread. */
@@ -63,13 +63,13 @@ public final class LocalConnection {
     }
 
     /** The pending response to a request. Responses must be {@link #await awaited} in request order. */
-    public final class Reply {
+    public final class PendingResponse {
 
         private final Call call;
         private final Answer answer;
         private final RequestTimer timer;
 
-        private Reply(Call call, Answer answer, RequestTimer timer) {
+        private PendingResponse(Call call, Answer answer, RequestTimer timer) {
             this.call = call;
             this.answer = answer;
             this.timer = timer;

@@ -61,7 +61,7 @@ public final class NodeCertificates implements PeerAuthenticator {
 
     @Override
     public TlsChannel authenticateOutgoing(SocketChannel channel, InetSocketAddress other) throws IOException {
-        TlsChannel encrypted = new TlsChannel(channel, () -> keys().engineTo(other.getHostString(), other.getPort()));
+        TlsChannel encrypted = new TlsChannel(channel, () -> keys().clientEngine(other.getHostString(), other.getPort()));
         try {
             check(encrypted.handshake());
             return encrypted;

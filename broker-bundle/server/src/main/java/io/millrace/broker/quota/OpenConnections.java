@@ -17,15 +17,15 @@ public final class OpenConnections {
     }
 
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
-    private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
+    private final List<Runnable> closeListeners = new CopyOnWriteArrayList<>();
     private int total;
 
     public synchronized int total() {
         return total;
     }
 
-    public synchronized Result open(InetAddress address, int max, int maxOfAddress) {
-        if (byAddress.getOrDefault(address, 0) >= maxOfAddress) {
+    public synchronized Result open(InetAddress address, int max, int maxPerAddress) {
+        if (byAddress.getOrDefault(address, 0) >= maxPerAddress) {
             return Result.ADDRESS_FULL;
         }
         if (total >= max) {
@@ -42,11 +42,11 @@ public final class OpenConnections {
             byAddress.computeIfPresent(address, (_, count) -> count == 1 ? null : Integer.valueOf(count - 1));
             total--;
         }
-        watchers.forEach(Runnable::run);
+        closeListeners.forEach(Runnable::run);
     }
 
-    /** @param watcher runs after each connection closes, on any thread; must not block */
-    public void onClose(Runnable watcher) {
-        watchers.add(watcher);
+    /** @param listener runs after each connection closes, on any thread; must not block */
+    public void onClose(Runnable listener) {
+        closeListeners.add(listener);
     }
 }

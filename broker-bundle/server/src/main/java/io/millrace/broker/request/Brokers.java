@@ -18,5 +18,5 @@ public interface Brokers {
      *
      * @throws IOException if no response arrived; the node may or may not have executed the request
      */
-    AbstractResponse ask(int node, AbstractRequest request) throws IOException;
+    AbstractResponse send(int node, AbstractRequest request) throws IOException;
 }

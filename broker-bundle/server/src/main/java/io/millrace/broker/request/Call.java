@@ -25,7 +25,7 @@ public record Call(RequestHeader header, AbstractRequest request, InetAddress cl
 
     /** Of a client that may do everything. */
     public Call(RequestHeader header, AbstractRequest request, InetAddress client, Endpoint endpoint) {
-        this(header, request, client, endpoint, Caller.ANYBODY);
+        this(header, request, client, endpoint, Caller.UNRESTRICTED);
     }
 
     public short version() {
@@ -49,7 +49,7 @@ public record Call(RequestHeader header, AbstractRequest request, InetAddress cl
 
     /** For the log of what was allowed. @param what such as the access rule that was added */
     public void did(String what) {
-        caller.did(what, header.apiKey().name);
+        caller.audit(what, header.apiKey().name);
     }
 
     /** Whether the client may do that, for what it is told. */

@@ -22,13 +22,13 @@ public record NodeAddresses(Endpoint endpoint, ClusterNodes nodes) {
     public Optional<Node> node(int id) {
         Node self = endpoint.node();
         if (id == self.id()) {
-            return Optional.of(nodes.node(id).map(here -> new Node(id, self.host(), self.port(), here.rack())).orElse(self));
+            return Optional.of(nodes.node(id).map(local -> new Node(id, self.host(), self.port(), local.rack())).orElse(self));
         }
         if (endpoint.others() != null) {
-            return nodes.node(id).flatMap(there -> endpoint.others().node(id).map(at -> new Node(id, at.host(), at.port(), there.rack())));
+            return nodes.node(id).flatMap(remote -> endpoint.others().node(id).map(address -> new Node(id, address.host(), address.port(), remote.rack())));
         }
         // Only this node has a separate address for its in-process clients.
         String listener = endpoint.isInternal() ? Endpoint.PLAINTEXT : endpoint.listener();
-        return nodes.node(id).flatMap(node -> node.address(listener).map(there -> new Node(id, there.host(), there.port(), node.rack())));
+        return nodes.node(id).flatMap(node -> node.address(listener).map(remote -> new Node(id, remote.host(), remote.port(), node.rack())));
     }
 }

@@ -31,7 +31,7 @@ public final class Operations {
     }
 
     private static int allowed(Call call, int all, ResourceType type, String name) {
-        if (!call.caller().isLimited()) {
+        if (!call.caller().isRestricted()) {
             return all;
         }
         int allowed = 0;

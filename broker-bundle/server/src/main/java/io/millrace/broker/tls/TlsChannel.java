@@ -17,29 +17,29 @@ import javax.net.ssl.SSLSession;
 /** A blocking TLS channel. One thread reads. Any thread may write, and a write returns only when it is complete. */
 public final class TlsChannel implements ByteChannel {
 
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-    private static final ByteBuffer[] ONLY_ANSWERS = {NOTHING};
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+    private static final ByteBuffer[] NO_APPLICATION_DATA = {EMPTY};
     /** The size of the network buffers, in TLS records. */
-    private static final int MOST_RECORDS = 4;
+    private static final int BUFFER_RECORDS = 4;
 
     private final SocketChannel channel;
     private final Supplier<SSLEngine> engines;
-    private final ReentrantLock writing = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
     private volatile SSLEngine engine;
     /** Encrypted and decrypted bytes that are not consumed yet, both ready for reading. Used by the reader only. */
-    private ByteBuffer arrived;
-    private ByteBuffer plain = NOTHING;
-    /** Guarded by {@link #writing}. */
-    private ByteBuffer leaving = NOTHING;
+    private ByteBuffer networkIn;
+    private ByteBuffer applicationIn = EMPTY;
+    /** Guarded by {@link #writeLock}. */
+    private ByteBuffer networkOut = EMPTY;
 
     /** @param engines called when the handshake starts */
     public TlsChannel(SocketChannel channel, Supplier<SSLEngine> engines) {
-        this(channel, engines, NOTHING);
+        this(channel, engines, EMPTY);
     }
 
-    /** @param begun the bytes that were already read from the connection */
-    public TlsChannel(SocketChannel channel, Supplier<SSLEngine> engines, ByteBuffer begun) {
-        this.arrived = begun;
+    /** @param alreadyRead the bytes that were already read from the connection */
+    public TlsChannel(SocketChannel channel, Supplier<SSLEngine> engines, ByteBuffer alreadyRead) {
+        this.networkIn = alreadyRead;
         this.channel = channel;
         this.engines = engines;
     }
@@ -55,23 +55,23 @@ public final class TlsChannel implements ByteChannel {
             engine.beginHandshake();
             while (engine.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING) {
                 switch (engine.getHandshakeStatus()) {
-                    case NEED_WRAP -> send(ONLY_ANSWERS, 0, 1);
+                    case NEED_WRAP -> send(NO_APPLICATION_DATA, 0, 1);
                     case NEED_TASK -> engine.getDelegatedTask().run();
-                    default -> hear();
+                    default -> unwrapHandshake();
                 }
             }
             return engine.getSession();
         } catch (SSLException e) {
-            tellWhy();
+            sendAlert();
             throw e;
         }
     }
 
-    private void hear() throws IOException {
-        plain = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
-        SSLEngineResult result = engine.unwrap(arrived, plain);
-        plain.flip();
-        boolean isFirst = arrived == NOTHING;
+    private void unwrapHandshake() throws IOException {
+        applicationIn = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
+        SSLEngineResult result = engine.unwrap(networkIn, applicationIn);
+        applicationIn.flip();
+        boolean isFirst = networkIn == EMPTY;
         if (result.getStatus() == Status.CLOSED || result.getStatus() == Status.BUFFER_UNDERFLOW && !receive()) {
             if (isFirst) {
                 throw new EOFException("the peer closed the connection without sending anything, like a port probe");
@@ -80,10 +80,10 @@ public final class TlsChannel implements ByteChannel {
         }
     }
 
-    private void tellWhy() {
+    private void sendAlert() {
         try {
             while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && !engine.isOutboundDone()) {
-                send(ONLY_ANSWERS, 0, 1);
+                send(NO_APPLICATION_DATA, 0, 1);
             }
         } catch (IOException _) {
             // The peer has disconnected and needs no alert.
@@ -92,20 +92,20 @@ public final class TlsChannel implements ByteChannel {
 
     @Override
     public int read(ByteBuffer target) throws IOException {
-        if (!plain.hasRemaining()) {
+        if (!applicationIn.hasRemaining()) {
             if (target.remaining() >= engine.getSession().getApplicationBufferSize()) {
                 return decrypt(target);
             }
-            plain = plain.capacity() == 0 ? ByteBuffer.allocate(engine.getSession().getApplicationBufferSize()) : plain.clear();
-            int read = decrypt(plain);
-            plain.flip();
+            applicationIn = applicationIn.capacity() == 0 ? ByteBuffer.allocate(engine.getSession().getApplicationBufferSize()) : applicationIn.clear();
+            int read = decrypt(applicationIn);
+            applicationIn.flip();
             if (read < 0) {
                 return -1;
             }
         }
-        int count = Math.min(plain.remaining(), target.remaining());
-        target.put(plain.slice(plain.position(), count));
-        plain.position(plain.position() + count);
+        int count = Math.min(applicationIn.remaining(), target.remaining());
+        target.put(applicationIn.slice(applicationIn.position(), count));
+        applicationIn.position(applicationIn.position() + count);
         return count;
     }
 
@@ -117,7 +117,7 @@ public final class TlsChannel implements ByteChannel {
      */
     private int decrypt(ByteBuffer target) throws IOException {
         while (true) {
-            SSLEngineResult result = engine.unwrap(arrived, target);
+            SSLEngineResult result = engine.unwrap(networkIn, target);
             if (result.bytesProduced() > 0) {
                 return result.bytesProduced();
             }
@@ -131,17 +131,17 @@ public final class TlsChannel implements ByteChannel {
                         return -1;
                     }
                 }
-                case OK -> agree();
+                case OK -> continueHandshake();
             }
         }
     }
 
     /** Handles post-handshake messages. Either side may request a key update at any time. */
-    private void agree() throws IOException {
+    private void continueHandshake() throws IOException {
         while (true) {
             switch (engine.getHandshakeStatus()) {
                 case NEED_TASK -> engine.getDelegatedTask().run();
-                case NEED_WRAP -> send(ONLY_ANSWERS, 0, 1);
+                case NEED_WRAP -> send(NO_APPLICATION_DATA, 0, 1);
                 default -> {
                     return;
                 }
@@ -151,13 +151,13 @@ public final class TlsChannel implements ByteChannel {
 
     private boolean receive() throws IOException {
         int size = engine.getSession().getPacketBufferSize();
-        if (arrived.capacity() < size) {
-            arrived = ByteBuffer.allocate(size * MOST_RECORDS).put(arrived);
+        if (networkIn.capacity() < size) {
+            networkIn = ByteBuffer.allocate(size * BUFFER_RECORDS).put(networkIn);
         } else {
-            arrived.compact();
+            networkIn.compact();
         }
-        int read = channel.read(arrived);
-        arrived.flip();
+        int read = channel.read(networkIn);
+        networkIn.flip();
         return read >= 0;
     }
 
@@ -172,28 +172,28 @@ public final class TlsChannel implements ByteChannel {
     }
 
     private long send(ByteBuffer[] sources, int offset, int length) throws IOException {
-        writing.lock();
+        writeLock.lock();
         try {
             int size = engine.getSession().getPacketBufferSize();
-            if (leaving.capacity() < size) {
-                leaving = ByteBuffer.allocate(size * MOST_RECORDS);
+            if (networkOut.capacity() < size) {
+                networkOut = ByteBuffer.allocate(size * BUFFER_RECORDS);
             }
             long sent = 0;
-            boolean isLeft;
+            boolean hasMore;
             do {
-                SSLEngineResult result = engine.wrap(sources, offset, length, leaving);
+                SSLEngineResult result = engine.wrap(sources, offset, length, networkOut);
                 sent += result.bytesConsumed();
                 if (result.getStatus() == Status.CLOSED && result.bytesProduced() == 0) {
                     throw new SSLException("the connection is closed");
                 }
-                isLeft = hasRemaining(sources, offset, length);
-                if (!isLeft || leaving.remaining() < size) {
+                hasMore = hasRemaining(sources, offset, length);
+                if (!hasMore || networkOut.remaining() < size) {
                     flush();
                 }
-            } while (isLeft);
+            } while (hasMore);
             return sent;
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -207,11 +207,11 @@ public final class TlsChannel implements ByteChannel {
     }
 
     private void flush() throws IOException {
-        leaving.flip();
-        while (leaving.hasRemaining()) {
-            channel.write(leaving);
+        networkOut.flip();
+        while (networkOut.hasRemaining()) {
+            channel.write(networkOut);
         }
-        leaving.clear();
+        networkOut.clear();
     }
 
     @Override

@@ -45,33 +45,33 @@ public record TlsFiles(Map<String, String> settings) {
      * @throws IllegalStateException if a setting is invalid; the message names it and the fix
      */
     Map<String, Object> read() {
-        Map<String, Object> kafkas = new HashMap<>(settings);
-        FILES.forEach(kafkas::remove);
+        Map<String, Object> kafkaSettings = new HashMap<>(settings);
+        FILES.forEach(kafkaSettings::remove);
         if (settings.containsKey(CERTIFICATE) != settings.containsKey(KEY)) {
             throw new IllegalStateException(CERTIFICATE + " and " + KEY + " belong together, but only one is set; set both to their PEM files");
         }
         if (settings.containsKey(CERTIFICATE)) {
-            kafkas.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, PEM);
-            kafkas.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, text(CERTIFICATE));
-            kafkas.put(SslConfigs.SSL_KEYSTORE_KEY_CONFIG, key());
+            kafkaSettings.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, PEM);
+            kafkaSettings.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, text(CERTIFICATE));
+            kafkaSettings.put(SslConfigs.SSL_KEYSTORE_KEY_CONFIG, key());
         } else if (settings.containsKey(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)) {
-            kafkas.put(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, file(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG).toString());
+            kafkaSettings.put(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, file(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG).toString());
         } else if (!settings.containsKey(SslConfigs.SSL_KEYSTORE_KEY_CONFIG)) {
             throw new IllegalStateException("no TLS certificate is configured; set " + CERTIFICATE + " and " + KEY + " to PEM files, or create them with 'millrace secure'");
         }
         if (settings.containsKey(CA)) {
-            kafkas.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, PEM);
-            kafkas.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, text(CA));
+            kafkaSettings.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, PEM);
+            kafkaSettings.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, text(CA));
         } else if (settings.containsKey(SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG)) {
-            kafkas.put(SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG, file(SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG).toString());
+            kafkaSettings.put(SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG, file(SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG).toString());
         }
-        ConfigDef known = new ConfigDef();
-        SslConfigs.addClientSslSupport(known);
-        known.define(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG, ConfigDef.Type.STRING, BrokerSecurityConfigs.SSL_CLIENT_AUTH_DEFAULT,
+        ConfigDef definition = new ConfigDef();
+        SslConfigs.addClientSslSupport(definition);
+        definition.define(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG, ConfigDef.Type.STRING, BrokerSecurityConfigs.SSL_CLIENT_AUTH_DEFAULT,
                 ConfigDef.ValidString.in("required", "requested", "none"), ConfigDef.Importance.HIGH, "");
-        kafkas.keySet().retainAll(known.names());
+        kafkaSettings.keySet().retainAll(definition.names());
         try {
-            return known.parse(kafkas);
+            return definition.parse(kafkaSettings);
         } catch (ConfigException e) {
             throw new IllegalStateException(e.getMessage() + "; correct it in millrace.properties");
         }
@@ -115,7 +115,7 @@ public record TlsFiles(Map<String, String> settings) {
     }
 
     /** Returns a string that changes when one of the files does. */
-    String state() {
+    String fingerprint() {
         return FILES.stream().filter(settings::containsKey).flatMap(key -> {
             Path file = Path.of(settings.get(key));
             try {
@@ -127,7 +127,7 @@ public record TlsFiles(Map<String, String> settings) {
     }
 
     /** Whether clients must present a certificate. */
-    public boolean requiresClients() {
+    public boolean requiresClientCertificate() {
         return "required".equals(settings.get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG));
     }
 }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.network.TransferableChannel;
  */
 public record TlsOutput(TlsChannel channel, Runnable progress) implements TransferableChannel {
 
-    private static final int CHUNK = 128 * 1024;
+    private static final int CHUNK_BYTES = 128 * 1024;
 
     @Override
     public boolean hasPendingWrites() {
@@ -24,11 +24,11 @@ public record TlsOutput(TlsChannel channel, Runnable progress) implements Transf
         if (count == 0) {
             return 0;
         }
-        ByteBuffer some = ByteBuffer.allocate((int) Math.min(count, CHUNK));
-        if (file.read(some, position) <= 0) {
+        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(count, CHUNK_BYTES));
+        if (file.read(chunk, position) <= 0) {
             throw new IOException("the segment file ends at " + file.size() + ", before position " + position + " of a response being sent");
         }
-        return write(some.flip());
+        return write(chunk.flip());
     }
 
     @Override

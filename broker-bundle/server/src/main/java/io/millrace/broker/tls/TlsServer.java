@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class TlsServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsServer.class);
-    private static final long LOOK_AGAIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long RELOAD_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * @param expires the earliest expiry among the certificates
@@ -40,28 +40,28 @@ public final class TlsServer {
     }
 
     private final TlsFiles files;
-    private final SslPrincipalMapper names;
+    private final SslPrincipalMapper principalMapper;
     private volatile Loaded loaded;
     /** Why the current files are not in use; null if they are. */
     private volatile String rejection;
     /** Both guarded by {@code this}. */
-    private String state;
-    private long looked;
+    private String fingerprint;
+    private long lastCheck;
 
     /**
-     * @param nameRules {@code ssl.principal.mapping.rules}
+     * @param mappingRules {@code ssl.principal.mapping.rules}
      * @throws IllegalStateException if the keys cannot be loaded; the message names the setting and the fix
      */
-    public TlsServer(TlsFiles files, String nameRules) {
+    public TlsServer(TlsFiles files, String mappingRules) {
         this.files = files;
         try {
-            this.names = SslPrincipalMapper.fromRules(nameRules.isBlank() ? "DEFAULT" : nameRules);
+            this.principalMapper = SslPrincipalMapper.fromRules(mappingRules.isBlank() ? "DEFAULT" : mappingRules);
         } catch (RuntimeException e) {
-            throw new IllegalStateException("ssl.principal.mapping.rules=" + nameRules + ": " + e.getMessage()
+            throw new IllegalStateException("ssl.principal.mapping.rules=" + mappingRules + ": " + e.getMessage()
                     + "; use comma-separated rules such as RULE:^CN=([^,]+).*$/$1/ and DEFAULT", e);
         }
-        this.state = files.state();
-        this.looked = System.nanoTime();
+        this.fingerprint = files.fingerprint();
+        this.lastCheck = System.nanoTime();
         this.loaded = load(files);
     }
 
@@ -96,10 +96,10 @@ public final class TlsServer {
 
     private Loaded current() {
         synchronized (this) {
-            if (System.nanoTime() - looked > LOOK_AGAIN) {
-                String now = files.state();
-                if (!now.equals(state)) {
-                    state = now;
+            if (System.nanoTime() - lastCheck > RELOAD_CHECK_NANOS) {
+                String latest = files.fingerprint();
+                if (!latest.equals(fingerprint)) {
+                    fingerprint = latest;
                     try {
                         loaded = replacement();
                         rejection = null;
@@ -109,7 +109,7 @@ public final class TlsServer {
                         LOG.error("{}; the previous certificate stays in use", e.getMessage());
                     }
                 }
-                looked = System.nanoTime();
+                lastCheck = System.nanoTime();
             }
         }
         return loaded;
@@ -135,7 +135,7 @@ public final class TlsServer {
     }
 
     /** Creates the engine for an outgoing connection to another node, whose certificate must be valid for the host. */
-    public SSLEngine engineTo(String host, int port) {
+    public SSLEngine clientEngine(String host, int port) {
         return current().factory.createClientSslEngine(host, port, "HTTPS");
     }
 
@@ -157,7 +157,7 @@ public final class TlsServer {
     /** Returns the peer's principal according to its certificate. */
     public KafkaPrincipal principal(SSLSession session) throws IOException {
         try {
-            return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, names.getName(session.getPeerPrincipal().getName()));
+            return new KafkaPrincipal(KafkaPrincipal.USER_TYPE, principalMapper.getName(session.getPeerPrincipal().getName()));
         } catch (SSLPeerUnverifiedException _) {
             return KafkaPrincipal.ANONYMOUS;
         }

@@ -27,10 +27,10 @@ final class Markers {
 
     private final Partitions partitions;
     private final Shards<?> groups;
-    private final OtherCoordinators others;
+    private final TransactionRpcClient others;
     private final Clock clock;
 
-    Markers(Partitions partitions, Shards<?> groups, OtherCoordinators others, Clock clock) {
+    Markers(Partitions partitions, Shards<?> groups, TransactionRpcClient others, Clock clock) {
         this.partitions = partitions;
         this.groups = groups;
         this.others = others;
@@ -56,7 +56,7 @@ final class Markers {
             }
         }
         Map<TopicPartition, Errors> results = new HashMap<>();
-        elsewhere.forEach((node, those) -> results.putAll(others.end(node, those, producerId, producerEpoch, commit, coordinatorEpoch, transactionVersion)));
+        elsewhere.forEach((node, those) -> results.putAll(others.writeMarkers(node, those, producerId, producerEpoch, commit, coordinatorEpoch, transactionVersion)));
         // That node's metadata may be behind. If the topic was deleted, this node learns of it, too.
         results.replaceAll((_, error) -> error == Errors.UNKNOWN_TOPIC_OR_PARTITION ? Errors.NOT_LEADER_OR_FOLLOWER : error);
         results.putAll(writeHere(here, producerId, producerEpoch, commit, coordinatorEpoch, transactionVersion));

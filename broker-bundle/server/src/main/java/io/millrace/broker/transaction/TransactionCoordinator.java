@@ -42,7 +42,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
 
     private final Clock clock;
-    private final OtherCoordinators others;
+    private final TransactionRpcClient others;
     private final Markers markers;
     private final ProducerIds producerIds;
     private final Shards<TransactionShard> shards;
@@ -51,7 +51,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     private volatile boolean verifies;
 
     private TransactionCoordinator(Partitions partitions, Shards<?> groups, Brokers brokers, Clock clock, Clockwork clockwork, CoordinatorSettings settings) {
-        this.others = new OtherCoordinators(partitions, brokers);
+        this.others = new TransactionRpcClient(partitions, brokers);
         this.clock = clock;
         this.partitions = partitions;
         this.verifies = settings.verifiesPartitions();
@@ -146,7 +146,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         Decided decided = null;
         try {
             if (partitions.leader(shards.partition(id)).isEmpty()) {
-                results = others.enter(shards.partition(id), id, producer, entering, client == Client.ADDS_BY_WRITING);
+                results = others.addOrVerify(shards.partition(id), id, producer, entering, client == Client.ADDS_BY_WRITING);
             } else if (client == Client.ADDS_BY_WRITING) {
                 Joined joined = add(id, producer, entering, 2);
                 results = same(entering, joined.error());

@@ -24,7 +24,7 @@ public final class RequestDecoder {
 
     /** As below, of somebody who may do everything. */
     public static Call decode(ByteBuffer frame, InetAddress client, Endpoint endpoint, ServedVersions served) throws MalformedRequestException {
-        return decode(frame, client, endpoint, served, Caller.ANYBODY);
+        return decode(frame, client, endpoint, served, Caller.UNRESTRICTED);
     }
 
     /**

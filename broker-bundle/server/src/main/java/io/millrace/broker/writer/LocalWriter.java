@@ -26,27 +26,27 @@ import org.slf4j.LoggerFactory;
 final class LocalWriter implements LogWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalWriter.class);
-    private static final int MOST_BYTES = 8 << 20;
+    private static final int MAX_IN_FLIGHT_BYTES = 8 << 20;
 
     private final WriterRequests requests;
     private final LocalConnection connection;
     private final Function<String, Optional<Topic>> topics;
-    private final Consumer<LogWriter> ended;
-    private final BlockingQueue<Order<?>> asked = new LinkedBlockingQueue<>();
-    private final BlockingQueue<Order<?>> served = new LinkedBlockingQueue<>();
-    private final Set<Order<?>> unanswered = ConcurrentHashMap.newKeySet();
+    private final Consumer<LogWriter> onClose;
+    private final BlockingQueue<WriterOperation<?>> submitted = new LinkedBlockingQueue<>();
+    private final BlockingQueue<WriterOperation<?>> served = new LinkedBlockingQueue<>();
+    private final Set<WriterOperation<?>> pending = ConcurrentHashMap.newKeySet();
     /** Limits the bytes in flight. */
-    private final Semaphore room = new Semaphore(MOST_BYTES);
+    private final Semaphore capacity = new Semaphore(MAX_IN_FLIGHT_BYTES);
     private volatile boolean closed;
 
-    /** @param ended called when the writer is closed */
-    LocalWriter(String transactionalId, LocalConnection connection, Function<String, Optional<Topic>> topics, Consumer<LogWriter> ended) {
+    /** @param onClose called when the writer is closed */
+    LocalWriter(String transactionalId, LocalConnection connection, Function<String, Optional<Topic>> topics, Consumer<LogWriter> onClose) {
         this.requests = new WriterRequests(transactionalId);
         this.connection = connection;
         this.topics = topics;
-        this.ended = ended;
+        this.onClose = onClose;
         Thread.ofVirtual().name("writer of " + transactionalId).start(this::serve);
-        Thread.ofVirtual().name("responses for " + transactionalId).start(this::answer);
+        Thread.ofVirtual().name("responses for " + transactionalId).start(this::completeResponses);
     }
 
     @Override
@@ -56,56 +56,56 @@ final class LocalWriter implements LogWriter {
 
     @Override
     public CompletableFuture<Void> create(String topic) {
-        return ask(requests.create(topic));
+        return submit(requests.create(topic));
     }
 
     @Override
     public CompletableFuture<Producer> open(Duration timeout) {
-        return ask(requests.open(timeout));
+        return submit(requests.open(timeout));
     }
 
     @Override
-    public CompletableFuture<List<Appended>> append(List<Batch> batches, Duration patience) throws InterruptedException {
+    public CompletableFuture<List<Appended>> append(List<Batch> batches, Duration timeout) throws InterruptedException {
         int bytes = 0;
         for (Batch batch : batches) {
-            bytes = Math.min(MOST_BYTES, bytes + batch.records().remaining());
+            bytes = Math.min(MAX_IN_FLIGHT_BYTES, bytes + batch.records().remaining());
         }
-        if (!room.tryAcquire(bytes, patience.toNanos(), TimeUnit.NANOSECONDS)) {
-            return CompletableFuture.failedFuture(new RefusedWriteException(Errors.REQUEST_TIMED_OUT.code(), "batches of " + MOST_BYTES
-                    + " bytes were not acknowledged within " + patience.toMillis() + " ms"));
+        if (!capacity.tryAcquire(bytes, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            return CompletableFuture.failedFuture(new RefusedWriteException(Errors.REQUEST_TIMED_OUT.code(), "batches of " + MAX_IN_FLIGHT_BYTES
+                    + " bytes were not acknowledged within " + timeout.toMillis() + " ms"));
         }
-        int taken = bytes;
-        return ask(new Append(requests, batches, patience.toNanos(), () -> room.release(taken)));
+        int acquired = bytes;
+        return submit(new AppendOperation(requests, batches, timeout.toNanos(), () -> capacity.release(acquired)));
     }
 
     @Override
     public CompletableFuture<Void> commit(Producer producer, Committer committer, List<Position> positions) {
-        return ask(requests.commit(producer, committer, positions));
+        return submit(requests.commit(producer, committer, positions));
     }
 
     @Override
     public CompletableFuture<Producer> end(Producer producer, boolean commit) {
-        return ask(requests.end(producer, commit));
+        return submit(requests.end(producer, commit));
     }
 
-    private <T> CompletableFuture<T> ask(Order<T> order) {
-        unanswered.add(order);
-        asked.add(order);
+    private <T> CompletableFuture<T> submit(WriterOperation<T> operation) {
+        pending.add(operation);
+        submitted.add(operation);
         if (closed) {
-            refuse(order);
+            rejectClosed(operation);
         }
-        return order.result();
+        return operation.result();
     }
 
     private void serve() {
         try {
             while (!closed) {
-                Order<?> order = asked.take();
+                WriterOperation<?> operation = submitted.take();
                 try {
-                    order.serve(connection, () -> closed);
-                    served.add(order);
+                    operation.serve(connection, () -> closed);
+                    served.add(operation);
                 } catch (RuntimeException e) {
-                    fail(order, e);
+                    fail(operation, e);
                 }
             }
         } catch (InterruptedException _) {
@@ -113,15 +113,15 @@ final class LocalWriter implements LogWriter {
         }
     }
 
-    private void answer() {
+    private void completeResponses() {
         try {
             while (!closed) {
-                Order<?> order = served.take();
+                WriterOperation<?> operation = served.take();
                 try {
-                    order.answer();
-                    unanswered.remove(order);
+                    operation.awaitResponse();
+                    pending.remove(operation);
                 } catch (RuntimeException e) {
-                    fail(order, e);
+                    fail(operation, e);
                 }
             }
         } catch (InterruptedException _) {
@@ -129,14 +129,14 @@ final class LocalWriter implements LogWriter {
         }
     }
 
-    private void fail(Order<?> order, RuntimeException broken) {
-        LOG.error("request of an in-process writer failed", broken);
-        unanswered.remove(order);
-        order.result().completeExceptionally(new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), broken.toString()));
+    private void fail(WriterOperation<?> operation, RuntimeException cause) {
+        LOG.error("request of an in-process writer failed", cause);
+        pending.remove(operation);
+        operation.result().completeExceptionally(new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), cause.toString()));
     }
 
-    private void refuse(Order<?> order) {
-        order.result().completeExceptionally(new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), "the writer is closed"));
+    private void rejectClosed(WriterOperation<?> operation) {
+        operation.result().completeExceptionally(new RefusedWriteException(Errors.UNKNOWN_SERVER_ERROR.code(), "the writer is closed"));
     }
 
     @Override
@@ -144,10 +144,10 @@ final class LocalWriter implements LogWriter {
         closed = true;
         connection.close();
         // Wake both threads, so that they see the flag.
-        asked.add(Order.NOTHING);
-        served.add(Order.NOTHING);
-        room.release(MOST_BYTES);
-        unanswered.forEach(this::refuse);
-        ended.accept(this);
+        submitted.add(WriterOperation.WAKEUP);
+        served.add(WriterOperation.WAKEUP);
+        capacity.release(MAX_IN_FLIGHT_BYTES);
+        pending.forEach(this::rejectClosed);
+        onClose.accept(this);
     }
 }

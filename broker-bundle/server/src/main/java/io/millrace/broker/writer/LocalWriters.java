@@ -6,7 +6,7 @@ import io.millrace.api.plugin.PluginScope;
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.handler.Handlers;
 import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.network.Entrance.Callers;
+import io.millrace.broker.network.ListenerSecurity.Callers;
 import io.millrace.broker.network.LocalConnection;
 import io.millrace.broker.quota.Quotas;
 import io.millrace.broker.request.Brokers;
@@ -27,8 +27,8 @@ public final class LocalWriters implements AutoCloseable {
     private final Handlers handlers;
     private final Quotas quotas;
     private final Callers callers;
-    private final Brokers others;
-    private final SpreadWriter.Keepers keepers;
+    private final Brokers brokers;
+    private final RoutingWriter.CoordinatorPartitions coordinatorPartitions;
     private final Set<LogWriter> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
@@ -37,10 +37,10 @@ public final class LocalWriters implements AutoCloseable {
      * @param groups maps a group to the partition whose leader coordinates it
      * @param transactions the same for a transactional ID
      */
-    public LocalWriters(ClusterMetadata metadata, Endpoint endpoint, Handlers handlers, Quotas quotas, Callers callers, Brokers others,
+    public LocalWriters(ClusterMetadata metadata, Endpoint endpoint, Handlers handlers, Quotas quotas, Callers callers, Brokers brokers,
             Function<String, TopicPartition> groups, Function<String, TopicPartition> transactions) {
-        this.others = others;
-        this.keepers = new SpreadWriter.Keepers() {
+        this.brokers = brokers;
+        this.coordinatorPartitions = new RoutingWriter.CoordinatorPartitions() {
             @Override
             public TopicPartition ofGroup(String group) {
                 return groups.apply(group);
@@ -60,8 +60,8 @@ public final class LocalWriters implements AutoCloseable {
 
     /** @see io.millrace.api.log.LocalLogs#writer */
     public Optional<LogWriter> writer(KafkaPrincipal principal, String clientId, String transactionalId) {
-        boolean hasOthers = !metadata.image().nodes().isEmpty();
-        if (hasOthers && quotas.inForce() != null) {
+        boolean isCluster = !metadata.image().nodes().isEmpty();
+        if (isCluster && quotas.inForce() != null) {
             // Other nodes would apply the quotas to this node instead of the client.
             return Optional.empty();
         }
@@ -70,7 +70,7 @@ public final class LocalWriters implements AutoCloseable {
         LogWriter writer;
         // The caller's context class loader may be a plugin's, but the writer's threads run broker code.
         try (var _ = PluginScope.of(LocalWriters.class.getClassLoader())) {
-            writer = hasOthers ? new SpreadWriter(transactionalId, new Nodes(metadata, others, connection, caller), keepers, this::topic, open::remove)
+            writer = isCluster ? new RoutingWriter(transactionalId, new RequestRouter(metadata, brokers, connection, caller), coordinatorPartitions, this::topic, open::remove)
                     : new LocalWriter(transactionalId, connection, this::topic, open::remove);
         }
         open.add(writer);

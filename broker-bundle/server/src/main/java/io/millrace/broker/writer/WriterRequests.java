@@ -52,18 +52,18 @@ record WriterRequests(String transactionalId) {
     private static final short ALL = -1;
     private static final int TIMEOUT_MS = 30_000;
 
-    Question<Void> create(String topic) {
+    SingleRequest<Void> create(String topic) {
         MetadataRequestData request = new MetadataRequestData().setTopics(List.of(new MetadataRequestTopic().setName(topic))).setAllowAutoTopicCreation(true);
-        return new Question<>(new MetadataRequest(request, METADATA), response -> {
-            ((MetadataResponse) response).data().topics().forEach(asked -> check(asked.errorCode(), "topic " + topic));
+        return new SingleRequest<>(new MetadataRequest(request, METADATA), response -> {
+            ((MetadataResponse) response).data().topics().forEach(described -> check(described.errorCode(), "topic " + topic));
             return null;
         });
     }
 
-    Question<Producer> open(Duration timeout) {
+    SingleRequest<Producer> open(Duration timeout) {
         InitProducerIdRequestData request = new InitProducerIdRequestData().setTransactionalId(transactionalId)
                 .setTransactionTimeoutMs((int) Math.min(Integer.MAX_VALUE, timeout.toMillis()));
-        return new Question<>(new InitProducerIdRequest.Builder(request).build(INIT_PRODUCER_ID), response -> {
+        return new SingleRequest<>(new InitProducerIdRequest.Builder(request).build(INIT_PRODUCER_ID), response -> {
             InitProducerIdResponseData opened = (InitProducerIdResponseData) response.data();
             check(opened.errorCode(), "transactional id " + transactionalId);
             return new Producer(opened.producerId(), opened.producerEpoch());
@@ -93,13 +93,13 @@ record WriterRequests(String transactionalId) {
         }
         List<Appended> appended = new ArrayList<>();
         for (Batch batch : batches) {
-            PartitionProduceResponse one = topics.get(batch.topic()).get(batch.partition());
-            appended.add(new Appended(one.errorCode(), one.errorMessage(), one.baseOffset(), one.logAppendTimeMs()));
+            PartitionProduceResponse result = topics.get(batch.topic()).get(batch.partition());
+            appended.add(new Appended(result.errorCode(), result.errorMessage(), result.baseOffset(), result.logAppendTimeMs()));
         }
         return appended;
     }
 
-    Question<Void> commit(Producer producer, Committer committer, List<Position> positions) {
+    SingleRequest<Void> commit(Producer producer, Committer committer, List<Position> positions) {
         TxnOffsetCommitRequestData request = new TxnOffsetCommitRequestData().setTransactionalId(transactionalId).setGroupId(committer.group())
                 .setProducerId(producer.id()).setProducerEpoch(producer.epoch()).setMemberId(committer.member())
                 .setGenerationIdOrMemberEpoch(committer.generation()).setGroupInstanceId(committer.instance().orElse(null));
@@ -110,26 +110,26 @@ record WriterRequests(String transactionalId) {
                             .setCommittedLeaderEpoch(position.leaderEpoch()).setCommittedMetadata(position.metadata()));
         }
         request.setTopics(List.copyOf(topics.values()));
-        return new Question<>(new TxnOffsetCommitRequest(request, TXN_OFFSET_COMMIT), response -> {
+        return new SingleRequest<>(new TxnOffsetCommitRequest(request, TXN_OFFSET_COMMIT), response -> {
             ((TxnOffsetCommitResponseData) response.data()).topics().forEach(topic -> topic.partitions().forEach(partition ->
                     check(partition.errorCode(), "offset of group " + committer.group() + " in " + topic.name() + "-" + partition.partitionIndex())));
             return null;
         });
     }
 
-    Question<Producer> end(Producer producer, boolean commit) {
+    SingleRequest<Producer> end(Producer producer, boolean commit) {
         EndTxnRequestData request = new EndTxnRequestData().setTransactionalId(transactionalId).setProducerId(producer.id()).setProducerEpoch(producer.epoch())
                 .setCommitted(commit);
-        return new Question<>(new EndTxnRequest.Builder(request, true).build(END_TXN), response -> {
+        return new SingleRequest<>(new EndTxnRequest.Builder(request, true).build(END_TXN), response -> {
             EndTxnResponseData ended = (EndTxnResponseData) response.data();
             check(ended.errorCode(), "transaction of " + transactionalId);
             return new Producer(ended.producerId(), ended.producerEpoch());
         });
     }
 
-    private static void check(short error, String what) {
+    private static void check(short error, String subject) {
         if (error != Errors.NONE.code()) {
-            throw new RefusedWriteException(error, what + ": " + Errors.forCode(error).message());
+            throw new RefusedWriteException(error, subject + ": " + Errors.forCode(error).message());
         }
     }
 }

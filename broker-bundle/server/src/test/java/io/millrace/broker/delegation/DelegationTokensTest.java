@@ -44,10 +44,10 @@ class DelegationTokensTest {
             long now = random.nextInt(1_000_000);
             long began = now;
             DelegationToken token = put(tokens.create(image, "t" + i, ANN, ANN, List.of(), period(random), now), now);
-            for (int step = 0; step < 20 && !token.isOver(now); step++) {
+            for (int step = 0; step < 20 && !token.isExpired(now); step++) {
                 long asked = period(random);
                 boolean renews = random.nextBoolean();
-                byte[] secret = tokens.secret(token.id());
+                byte[] secret = tokens.hmac(token.id());
                 token = put(renews ? tokens.renew(image, secret, ANN, asked, now) : tokens.expire(image, secret, ANN, Math.max(0, asked), now), now);
                 assertThat(token.expiresAt()).as("seed %d", seed).isBetween(now, began + LONGEST);
                 assertThat(tokens.valid(image, token.id(), now)).as("seed %d", seed).contains(token);
@@ -56,7 +56,7 @@ class DelegationTokensTest {
             long after = Math.max(now, began + LONGEST + 1);
             assertThat(tokens.valid(image, token.id(), after)).as("seed %d", seed).isEmpty();
             String gone = token.id();
-            assertThatThrownBy(() -> tokens.renew(image, tokens.secret(gone), ANN, 1, after)).isInstanceOf(DelegationTokenExpiredException.class);
+            assertThatThrownBy(() -> tokens.renew(image, tokens.hmac(gone), ANN, 1, after)).isInstanceOf(DelegationTokenExpiredException.class);
             put(tokens.create(image, "next", ANN, ANN, List.of(), 0, after), after);
             assertThat(image.values().of(DelegationToken.KIND)).as("seed %d", seed).containsOnlyKeys("next");
         }
@@ -78,7 +78,7 @@ class DelegationTokensTest {
 
     @Test
     void nobodyFillsTheMemoryWithTokens() {
-        for (int i = 0; i < DelegationTokens.MOST_OF_ONE; i++) {
+        for (int i = 0; i < DelegationTokens.MAX_PER_REQUESTER; i++) {
             put(tokens.create(image, "t" + i, ANN, ANN, List.of(), 0, 0), 0);
         }
         assertThatThrownBy(() -> tokens.create(image, "more", ANN, ANN, List.of(), 0, 0)).isInstanceOf(PolicyViolationException.class);

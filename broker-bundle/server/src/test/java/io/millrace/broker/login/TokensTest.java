@@ -49,9 +49,9 @@ class TokensTest {
         return signature.getCompactSerialization();
     }
 
-    private static SaslLogin login(Tokens tokens, String token) {
-        SaslLogin login = new SaslLogin(new UserLogins(null, List.of(Tokens.MECHANISM), Optional.empty(), tokens, null));
-        login.handshake(new SaslHandshakeRequestData().setMechanism(Tokens.MECHANISM), (short) 1);
+    private static SaslSession login(OAuthTokens tokens, String token) {
+        SaslSession login = new SaslSession(new UserLogins(null, List.of(OAuthTokens.MECHANISM), Optional.empty(), tokens, null));
+        login.handshake(new SaslHandshakeRequestData().setMechanism(OAuthTokens.MECHANISM), (short) 1);
         login.authenticate(new SaslAuthenticateRequestData().setAuthBytes(("n,,\1auth=Bearer " + token + "\1\1").getBytes(StandardCharsets.UTF_8)), 0);
         return login;
     }
@@ -63,13 +63,13 @@ class TokensTest {
         RsaJsonWebKey other = RsaJwkGenerator.generateJwk(2048);
         other.setKeyId("one");
         Path keys = Files.writeString(folder.resolve("keys.json"), new JsonWebKeySet(key).toJson());
-        Tokens tokens = new Tokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", keys.toUri().toString(), "sasl.oauthbearer.expected.audience", "millrace",
+        OAuthTokens tokens = new OAuthTokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", keys.toUri().toString(), "sasl.oauthbearer.expected.audience", "millrace",
                 "sasl.oauthbearer.expected.issuer", "provider"));
         assertThat(login(tokens, token(key, "millrace", 5)).principal()).hasToString("User:ann");
         assertThat(tokens.principal(token(key, "millrace", 5)).map(Object::toString)).contains("User:ann");
         assertThat(tokens.principal("nonsense")).isEmpty();
         assertThat(login(tokens, token(key, "others", 5)).principal()).as("wrong audience").isNull();
-        SaslLogin late = login(tokens, token(key, "millrace", -5));
+        SaslSession late = login(tokens, token(key, "millrace", -5));
         assertThat(late.principal()).as("expired").isNull();
         // The client acknowledges the error.
         late.authenticate(new SaslAuthenticateRequestData().setAuthBytes(new byte[] {1}), 0);
@@ -79,8 +79,8 @@ class TokensTest {
 
     @Test
     void withoutAProviderThereAreNoTokens() {
-        assertThatThrownBy(() -> new Tokens(Map.of())).isInstanceOf(IllegalStateException.class).hasMessageContaining("sasl.oauthbearer.jwks.endpoint.url");
-        assertThatThrownBy(() -> new Tokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", folder.resolve("absent").toUri().toString())))
+        assertThatThrownBy(() -> new OAuthTokens(Map.of())).isInstanceOf(IllegalStateException.class).hasMessageContaining("sasl.oauthbearer.jwks.endpoint.url");
+        assertThatThrownBy(() -> new OAuthTokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", folder.resolve("absent").toUri().toString())))
                 .isInstanceOf(IllegalStateException.class).hasMessageContaining("absent");
     }
 }

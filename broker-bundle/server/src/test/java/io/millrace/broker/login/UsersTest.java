@@ -19,6 +19,6 @@ class UsersTest {
     void onlyTheUsersOwnPasswordIsTaken(String user, String password, boolean isTaken) throws GeneralSecurityException {
         ScramCredential credential = new ScramFormatter(ScramMechanism.SCRAM_SHA_512).generateCredential("secret", Users.ITERATIONS);
         ClusterImage image = ClusterImage.EMPTY.with(List.of(Users.record(ScramMechanism.SCRAM_SHA_512, "ann", credential)));
-        assertThat(new Users(() -> image).isPassword(user, password.toCharArray())).isEqualTo(isTaken);
+        assertThat(new Users(() -> image).verifyPassword(user, password.toCharArray())).isEqualTo(isTaken);
     }
 }

@@ -13,17 +13,17 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /** An {@link SSLContext} for servers that fetch their context once. Each connection uses the current certificate. */
-public final class FollowingContext extends SSLContext {
+public final class ReloadingSslContext extends SSLContext {
 
-    public FollowingContext(TlsServer server) {
-        super(new Following(server), server.context().getProvider(), server.context().getProtocol());
+    public ReloadingSslContext(TlsServer server) {
+        super(new Spi(server), server.context().getProvider(), server.context().getProtocol());
     }
 
-    private static final class Following extends SSLContextSpi {
+    private static final class Spi extends SSLContextSpi {
 
         private final TlsServer server;
 
-        Following(TlsServer server) {
+        Spi(TlsServer server) {
             this.server = server;
         }
 

@@ -18,18 +18,18 @@ import org.apache.kafka.common.resource.ResourceType;
 /**
  * Sends a writer's requests: to this node without a socket, to others over the inter-broker connection. Thread-safe.
  */
-final class Nodes {
+final class RequestRouter {
 
     private final ClusterMetadata metadata;
-    private final Brokers others;
-    private final LocalConnection here;
+    private final Brokers brokers;
+    private final LocalConnection local;
     private final Caller caller;
 
     /** @param caller the writer's principal; other nodes see only this node as the sender */
-    Nodes(ClusterMetadata metadata, Brokers others, LocalConnection here, Caller caller) {
+    RequestRouter(ClusterMetadata metadata, Brokers brokers, LocalConnection local, Caller caller) {
         this.metadata = metadata;
-        this.others = others;
-        this.here = here;
+        this.brokers = brokers;
+        this.local = local;
         this.caller = caller;
     }
 
@@ -51,9 +51,9 @@ final class Nodes {
      *
      * @throws ApiException if the operation is denied
      */
-    void check(int node, AclOperation wish, ResourceType type, String resource, ApiKeys request) {
+    void authorize(int node, AclOperation operation, ResourceType type, String resource, ApiKeys request) {
         if (node != self()) {
-            caller.check(wish, type, resource, request.name);
+            caller.check(operation, type, resource, request.name);
         }
     }
 
@@ -62,21 +62,21 @@ final class Nodes {
      *
      * @throws IOException if no response arrived; the node may or may not have executed the request
      */
-    AbstractResponse ask(int node, AbstractRequest request) throws IOException, InterruptedException {
+    AbstractResponse send(int node, AbstractRequest request) throws IOException, InterruptedException {
         if (node == PartitionState.NO_LEADER) {
             throw new IOException("the partition has no leader");
         }
         if (node != self()) {
-            return others.ask(node, request);
+            return brokers.send(node, request);
         }
-        LocalConnection.Reply reply;
-        synchronized (here) {
-            reply = here.serve(request, request.data().size(new ObjectSerializationCache(), request.version()));
+        LocalConnection.PendingResponse pending;
+        synchronized (local) {
+            pending = local.serve(request, request.data().size(new ObjectSerializationCache(), request.version()));
         }
-        return reply.await();
+        return pending.await();
     }
 
     void close() {
-        here.close();
+        local.close();
     }
 }

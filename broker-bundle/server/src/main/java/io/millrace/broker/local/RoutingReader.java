@@ -36,58 +36,58 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
  * Reads a partition from its current leader: in process if this node leads it, otherwise as a Kafka client. If the
  * leader fails, it waits for the next one.
  */
-final class MovingReader implements LogReader {
+final class RoutingReader implements LogReader {
 
     /** The last versions that identify topics by name instead of ID and need nothing else. */
     private static final short FETCH_VERSION = 12;
     private static final short LIST_VERSION = 7;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final long PAUSE_MILLIS = 50;
-    private static final int LONGEST_WAIT_MILLIS = 1_000;
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long RETRY_BACKOFF_MS = 50;
+    private static final int MAX_WAIT_MS = 1_000;
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final ClusterMetadata metadata;
     private final Brokers brokers;
     private final TopicPartition partition;
 
-    MovingReader(ClusterMetadata metadata, Brokers brokers, TopicPartition partition) {
+    RoutingReader(ClusterMetadata metadata, Brokers brokers, TopicPartition partition) {
         this.metadata = metadata;
         this.brokers = brokers;
         this.partition = partition;
     }
 
-    private Optional<LogReader> here() {
+    private Optional<LogReader> localReader() {
         Optional<PartitionLog> log = metadata.log(partition);
         return log.map(PartitionReader::new);
     }
 
     @Override
     public long startOffset() {
-        return here().map(LogReader::startOffset).orElseGet(() -> offset(ListOffsetsRequest.EARLIEST_TIMESTAMP, Isolation.READ_UNCOMMITTED));
+        return localReader().map(LogReader::startOffset).orElseGet(() -> offset(ListOffsetsRequest.EARLIEST_TIMESTAMP, Isolation.READ_UNCOMMITTED));
     }
 
     @Override
     public long endOffset(Isolation isolation) {
-        return here().map(reader -> reader.endOffset(isolation)).orElseGet(() -> offset(ListOffsetsRequest.LATEST_TIMESTAMP, isolation));
+        return localReader().map(reader -> reader.endOffset(isolation)).orElseGet(() -> offset(ListOffsetsRequest.LATEST_TIMESTAMP, isolation));
     }
 
     @Override
     public LogSlice read(long offset, int maxBytes, Isolation isolation) {
-        Optional<LogReader> here = here();
-        return here.isPresent() ? here.get().read(offset, maxBytes, isolation) : slice(offset, fetch(offset, maxBytes, isolation, 0), isolation);
+        Optional<LogReader> local = localReader();
+        return local.isPresent() ? local.get().read(offset, maxBytes, isolation) : slice(offset, fetch(offset, maxBytes, isolation, 0), isolation);
     }
 
     @Override
     public boolean awaitBeyond(long offset, Isolation isolation, Duration timeout) throws InterruptedException {
-        long began = System.nanoTime();
+        long start = System.nanoTime();
         while (true) {
-            long left = timeout.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-            int now = (int) Math.max(0, Math.min(left, LONGEST_WAIT_MILLIS));
-            Optional<LogReader> here = here();
+            long remainingMs = timeout.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+            int waitMs = (int) Math.max(0, Math.min(remainingMs, MAX_WAIT_MS));
+            Optional<LogReader> local = localReader();
             // Wait in short steps, because leadership may move.
-            boolean isThere = here.isPresent() ? here.get().awaitBeyond(offset, isolation, Duration.ofMillis(now)) : end(fetch(offset, 1, isolation, now), isolation) > offset;
-            if (isThere || left <= 0) {
-                return isThere;
+            boolean isAvailable = local.isPresent() ? local.get().awaitBeyond(offset, isolation, Duration.ofMillis(waitMs)) : end(fetch(offset, 1, isolation, waitMs), isolation) > offset;
+            if (isAvailable || remainingMs <= 0) {
+                return isAvailable;
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException("waiting for " + partition + " to grow beyond " + offset);
@@ -102,18 +102,18 @@ final class MovingReader implements LogReader {
     private LogSlice slice(long offset, PartitionData data, Isolation isolation) {
         MemoryRecords records = (MemoryRecords) data.records();
         long next = offset;
-        ByteBuffer batches = records == null ? NOTHING : records.buffer().duplicate();
+        ByteBuffer batches = records == null ? EMPTY : records.buffer().duplicate();
         if (batches.hasRemaining()) {
-            int whole = 0;
+            int completeBytes = 0;
             for (RecordBatch batch : records.batches()) {
                 next = batch.nextOffset();
-                whole += batch.sizeInBytes();
+                completeBytes += batch.sizeInBytes();
             }
-            batches.limit(batches.position() + whole);
+            batches.limit(batches.position() + completeBytes);
         }
         long last = next;
         List<AbortedTransaction> aborted = data.abortedTransactions() == null ? List.of() : data.abortedTransactions().stream()
-                .filter(one -> one.firstOffset() < last).map(one -> new AbortedTransaction(one.producerId(), one.firstOffset())).toList();
+                .filter(transaction -> transaction.firstOffset() < last).map(transaction -> new AbortedTransaction(transaction.producerId(), transaction.firstOffset())).toList();
         return new LogSlice(batches, next, end(data, isolation), aborted);
     }
 
@@ -121,8 +121,8 @@ final class MovingReader implements LogReader {
         FetchRequestData request = new FetchRequestData().setReplicaId(-1).setMaxWaitMs(waitMillis).setMinBytes(1).setMaxBytes(Integer.MAX_VALUE)
                 .setIsolationLevel(level(isolation).id()).setTopics(List.of(new FetchTopic().setTopic(partition.topic()).setPartitions(List.of(
                         new FetchPartition().setPartition(partition.partition()).setFetchOffset(offset).setPartitionMaxBytes(maxBytes)))));
-        return led(leader -> {
-            FetchResponse response = (FetchResponse) brokers.ask(leader, new FetchRequest(request, FETCH_VERSION));
+        return withLeader(leader -> {
+            FetchResponse response = (FetchResponse) brokers.send(leader, new FetchRequest(request, FETCH_VERSION));
             if (response.error() != Errors.NONE) {
                 throw new IOException(response.error().message());
             }
@@ -138,8 +138,8 @@ final class MovingReader implements LogReader {
     private long offset(long timestamp, Isolation isolation) {
         ListOffsetsTopic topic = new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(
                 new ListOffsetsPartition().setPartitionIndex(partition.partition()).setTimestamp(timestamp)));
-        return led(leader -> {
-            ListOffsetsResponse response = (ListOffsetsResponse) brokers.ask(leader,
+        return withLeader(leader -> {
+            ListOffsetsResponse response = (ListOffsetsResponse) brokers.send(leader,
                     ListOffsetsRequest.Builder.forConsumer(true, level(isolation)).setTargetTimes(List.of(topic)).build(LIST_VERSION));
             ListOffsetsPartitionResponse found = response.topics().getFirst().partitions().getFirst();
             check(Errors.forCode(found.errorCode()));
@@ -158,28 +158,28 @@ final class MovingReader implements LogReader {
     }
 
     /** A request to a partition's leader. */
-    private interface Question<A> {
-        A ask(int leader) throws IOException;
+    private interface LeaderCall<A> {
+        A send(int leader) throws IOException;
     }
 
     /** Sends the request to the current leader, and retries until it succeeds or times out. */
-    private <A> A led(Question<A> question) {
-        long began = System.nanoTime();
+    private <A> A withLeader(LeaderCall<A> call) {
+        long start = System.nanoTime();
         while (true) {
             IOException failure = new IOException("the partition has no leader");
             int leader = metadata.leaderNode(partition).orElseThrow(() -> new UncheckedIOException(new IOException("unknown partition " + partition)));
             if (leader != PartitionState.NO_LEADER) {
                 try {
-                    return question.ask(leader);
+                    return call.send(leader);
                 } catch (IOException e) {
                     failure = e;
                 }
             }
-            if (System.nanoTime() - began > PATIENCE.toNanos()) {
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
                 throw new UncheckedIOException(new IOException(partition + " cannot be read: " + failure.getMessage(), failure));
             }
             try {
-                Thread.sleep(PAUSE_MILLIS);
+                Thread.sleep(RETRY_BACKOFF_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new UncheckedIOException(new IOException("interrupted while waiting for a leader of " + partition, e));

@@ -1,7 +1,7 @@
 package io.millrace.broker.network;
 
 import io.millrace.broker.handler.Handlers;
-import io.millrace.broker.login.SaslLogin;
+import io.millrace.broker.login.SaslSession;
 import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerServer;
 import io.millrace.broker.request.Call;
@@ -27,19 +27,19 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** The start of a connection: the TLS handshake, then SASL authentication. Runs on the connection's reader thread. */
-final class Entry {
+final class Handshake {
 
     /** The largest frame that is accepted before authentication. */
-    private static final int MOST_BYTES = 64 * 1024;
+    private static final int MAX_FRAME_BYTES = 64 * 1024;
     /** Delays each failure, to slow down password guessing. */
-    private static final long AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long FAILURE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The client is rejected. The message gives the reason, for the log. */
-    static final class RefusedException extends Exception {
+    static final class RejectedException extends Exception {
 
         private static final long serialVersionUID = 1L;
 
-        RefusedException(String reason) {
+        RejectedException(String reason) {
             super(reason);
         }
     }
@@ -48,14 +48,14 @@ final class Entry {
     record Wire(TlsChannel tls, FrameReader frames, MemoryAccount account, TransferableChannel output) {
     }
 
-    private final Entrance entrance;
+    private final ListenerSecurity security;
     private final Wire wire;
     private final InetAddress client;
     private final Endpoint endpoint;
     private final Handlers handlers;
 
-    Entry(Entrance entrance, Wire wire, InetAddress client, Endpoint endpoint, Handlers handlers) {
-        this.entrance = entrance;
+    Handshake(ListenerSecurity security, Wire wire, InetAddress client, Endpoint endpoint, Handlers handlers) {
+        this.security = security;
         this.wire = wire;
         this.client = client;
         this.endpoint = endpoint;
@@ -65,62 +65,62 @@ final class Entry {
     /**
      * Blocks until the client is authenticated.
      *
-     * @param login the SASL session; null if the listener has no SASL
+     * @param session the SASL session; null if the listener has no SASL
      */
-    KafkaPrincipal principal(SaslLogin login) throws IOException, MalformedRequestException, RefusedException {
-        KafkaPrincipal byCertificate = entrance.tls() == null ? KafkaPrincipal.ANONYMOUS : encrypted();
-        if (login == null) {
+    KafkaPrincipal authenticate(SaslSession session) throws IOException, MalformedRequestException, RejectedException {
+        KafkaPrincipal byCertificate = security.tls() == null ? KafkaPrincipal.ANONYMOUS : tlsHandshake();
+        if (session == null) {
             return byCertificate;
         }
-        wire.frames.limit(MOST_BYTES);
-        while (login.principal() == null) {
+        wire.frames.limit(MAX_FRAME_BYTES);
+        while (session.principal() == null) {
             ByteBuffer frame = wire.frames.next();
             if (frame == null) {
                 throw new IOException("the client disconnected before it had authenticated");
             }
             wire.account.giveBack(wire.frames.loan());
-            if (entrance.nodes() != null && Hello.isHello(frame)) {
-                write(PeerServer.redirect(entrance.nodes().get()));
+            if (security.clusterAddress() != null && Hello.isHello(frame)) {
+                write(PeerServer.redirect(security.clusterAddress().get()));
                 throw new IOException("the peer is a node and was redirected to the cluster listener");
             }
-            if (login.expectsToken()) {
-                answerToken(login, frame);
+            if (session.expectsToken()) {
+                handleToken(session, frame);
             } else {
-                answer(login, frame);
+                handleRequest(session, frame);
             }
-            if (login.failure() != null) {
-                throw new RefusedException(login.failure());
+            if (session.failure() != null) {
+                throw new RejectedException(session.failure());
             }
         }
-        return login.principal();
+        return session.principal();
     }
 
-    private KafkaPrincipal encrypted() throws IOException, RefusedException {
+    private KafkaPrincipal tlsHandshake() throws IOException, RejectedException {
         try {
-            return entrance.tls().principal(wire.tls.handshake());
+            return security.tls().principal(wire.tls.handshake());
         } catch (SSLException e) {
-            throw new RefusedException(TlsTrouble.told(e));
+            throw new RejectedException(TlsFailures.describe(e));
         }
     }
 
-    private void answerToken(SaslLogin login, ByteBuffer frame) throws IOException {
+    private void handleToken(SaslSession session, ByteBuffer frame) throws IOException {
         byte[] token = new byte[frame.remaining()];
         frame.get(token);
-        Optional<byte[]> answer = login.token(token, System.currentTimeMillis());
-        if (answer.isPresent()) {
-            write(ByteBuffer.allocate(Integer.BYTES + answer.get().length).putInt(answer.get().length).put(answer.get()).flip());
+        Optional<byte[]> challenge = session.token(token, System.currentTimeMillis());
+        if (challenge.isPresent()) {
+            write(ByteBuffer.allocate(Integer.BYTES + challenge.get().length).putInt(challenge.get().length).put(challenge.get()).flip());
         } else {
-            LockSupport.parkNanos(AFTER_FAILURE);
+            LockSupport.parkNanos(FAILURE_DELAY_NANOS);
         }
     }
 
-    private void write(ByteBuffer whole) throws IOException {
-        while (whole.hasRemaining()) {
-            wire.output.write(whole);
+    private void write(ByteBuffer buffer) throws IOException {
+        while (buffer.hasRemaining()) {
+            wire.output.write(buffer);
         }
     }
 
-    private void answer(SaslLogin login, ByteBuffer frame) throws IOException, MalformedRequestException, RefusedException {
+    private void handleRequest(SaslSession session, ByteBuffer frame) throws IOException, MalformedRequestException, RejectedException {
         Call call = RequestDecoder.decode(frame, client, endpoint, handlers);
         if (call.header().apiKey() == ApiKeys.API_VERSIONS) {
             try {
@@ -130,21 +130,21 @@ final class Entry {
             }
             return;
         }
-        AbstractResponse response = login(login, call, System.currentTimeMillis());
+        AbstractResponse response = handleSasl(session, call, System.currentTimeMillis());
         if (response == null) {
-            throw new RefusedException("the client sent " + call.header().apiKey().name + " before authenticating; set security.protocol and sasl.mechanism in the client");
+            throw new RejectedException("the client sent " + call.header().apiKey().name + " before authenticating; set security.protocol and sasl.mechanism in the client");
         }
-        if (login.failure() != null) {
-            LockSupport.parkNanos(AFTER_FAILURE);
+        if (session.failure() != null) {
+            LockSupport.parkNanos(FAILURE_DELAY_NANOS);
         }
         send(call.header(), response);
     }
 
     /** @return null if the request is not a SASL request */
-    static AbstractResponse login(SaslLogin login, Call call, long nowMillis) {
+    static AbstractResponse handleSasl(SaslSession session, Call call, long nowMillis) {
         return switch (call.request().data()) {
-            case SaslHandshakeRequestData request -> login.handshake(request, call.version());
-            case SaslAuthenticateRequestData request -> login.authenticate(request, nowMillis);
+            case SaslHandshakeRequestData request -> session.handshake(request, call.version());
+            case SaslAuthenticateRequestData request -> session.authenticate(request, nowMillis);
             default -> null;
         };
     }

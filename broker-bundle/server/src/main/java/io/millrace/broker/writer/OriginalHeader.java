@@ -6,15 +6,15 @@ import java.nio.ByteBuffer;
 /**
  * A copy of a batch's header from before the first attempt. The broker overwrites the header, even if the append fails.
  */
-record FirstHeader(ByteBuffer records, byte[] header) {
+record OriginalHeader(ByteBuffer records, byte[] header) {
 
     private static final int BYTES = 61;
 
-    static FirstHeader of(Batch batch) {
+    static OriginalHeader of(Batch batch) {
         ByteBuffer records = batch.records();
         byte[] header = new byte[Math.min(BYTES, records.remaining())];
         records.get(records.position(), header);
-        return new FirstHeader(records, header);
+        return new OriginalHeader(records, header);
     }
 
     /** Restores the header before a retry. */

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** An operation that is submitted to a writer. */
-interface Order<T> {
+interface WriterOperation<T> {
 
     /** A no-op that wakes the writer's threads. */
-    Order<Void> NOTHING = new Order<>() {
+    WriterOperation<Void> WAKEUP = new WriterOperation<>() {
         @Override
         public CompletableFuture<Void> result() {
             return new CompletableFuture<>();
@@ -19,7 +19,7 @@ interface Order<T> {
         }
 
         @Override
-        public void answer() {
+        public void awaitResponse() {
         }
     };
 
@@ -29,5 +29,5 @@ interface Order<T> {
     void serve(LocalConnection connection, BooleanSupplier closed) throws InterruptedException;
 
     /** Blocks for the response and completes the result. Called in submission order. */
-    void answer() throws InterruptedException;
+    void awaitResponse() throws InterruptedException;
 }

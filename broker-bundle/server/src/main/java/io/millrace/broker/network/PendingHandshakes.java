@@ -13,26 +13,26 @@ import org.slf4j.LoggerFactory;
  * The connections of a listener that have not completed their TLS handshake or authentication. Their number is bounded:
  * the oldest is closed to make room, because a legitimate client needs only milliseconds. Thread-safe.
  */
-final class Entering {
+final class PendingHandshakes {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Entering.class);
-    static final long LIMIT = TimeUnit.SECONDS.toNanos(10);
-    private static final int MOST = 500;
+    private static final Logger LOG = LoggerFactory.getLogger(PendingHandshakes.class);
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int MAX_PENDING = 500;
     private static final int LINES_PER_SECOND = 20;
 
-    private final Queue<Connection> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Connection> pending = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
-    private final LongAdder admitted = new LongAdder();
-    private final LongAdder refused = new LongAdder();
+    private final LongAdder succeeded = new LongAdder();
+    private final LongAdder failed = new LongAdder();
     /** Both guarded by {@code this}. */
     private long second;
     private int lines;
 
-    void begun(Connection connection) {
-        waiting.add(connection);
-        if (count.incrementAndGet() > MOST) {
+    void add(Connection connection) {
+        pending.add(connection);
+        if (count.incrementAndGet() > MAX_PENDING) {
             // Remove it here: closing takes a moment, and the next new connection must evict a different one.
-            Connection oldest = waiting.poll();
+            Connection oldest = pending.poll();
             if (oldest != null) {
                 count.decrementAndGet();
                 oldest.close();
@@ -40,22 +40,22 @@ final class Entering {
         }
     }
 
-    void ended(Connection connection, boolean isAdmitted) {
-        if (waiting.remove(connection)) {
+    void remove(Connection connection, boolean isAuthenticated) {
+        if (pending.remove(connection)) {
             count.decrementAndGet();
         }
-        (isAdmitted ? admitted : refused).increment();
+        (isAuthenticated ? succeeded : failed).increment();
     }
 
     /** Logs a failed authentication. Rate-limited, so that failures cannot fill the disk. */
-    void tell(Connection connection, String listener, String host, String reason) {
-        if (mayTell()) {
-            LOG.warn("{} failed to authenticate on listener {}: {}", connection, listener, Audit.line(reason));
-            Audit.tell("a client", host, false, "log in at " + listener, reason);
+    void logFailure(Connection connection, String listener, String host, String reason) {
+        if (mayLog()) {
+            LOG.warn("{} failed to authenticate on listener {}: {}", connection, listener, Audit.sanitize(reason));
+            Audit.log("a client", host, false, "log in at " + listener, reason);
         }
     }
 
-    private synchronized boolean mayTell() {
+    private synchronized boolean mayLog() {
         long now = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
         if (now != second) {
             second = now;
@@ -64,11 +64,11 @@ final class Entering {
         return lines++ < LINES_PER_SECOND;
     }
 
-    long admitted() {
-        return admitted.sum();
+    long succeeded() {
+        return succeeded.sum();
     }
 
-    long refused() {
-        return refused.sum();
+    long failed() {
+        return failed.sum();
     }
 }

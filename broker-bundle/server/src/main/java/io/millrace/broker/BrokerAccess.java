@@ -5,7 +5,7 @@ import io.millrace.broker.access.Audit;
 import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.access.Caller;
 import io.millrace.broker.access.Revocation;
-import io.millrace.broker.access.RuleText;
+import io.millrace.broker.access.AclCodec;
 import io.millrace.broker.login.UserChanges;
 import io.millrace.broker.login.Users;
 import io.millrace.broker.metadata.ClusterMetadata;
@@ -32,42 +32,42 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /**
  * Authenticates and authorizes callers of the node's other interfaces, such as REST, with the broker's users and ACLs.
  */
-record OtherDoors(Security security, ClusterMetadata metadata) implements Access {
+record BrokerAccess(Security security, ClusterMetadata metadata) implements Access {
 
     private static final Pattern TOPICS = Pattern.compile("[A-Za-z0-9._-]{0,249}\\*?");
 
     @Override
     public boolean isClosed() {
-        return security.isClosed();
+        return security.isSecured();
     }
 
     @Override
     public Optional<String> logIn(String user, String password, String host) {
-        if (security.users().isPassword(user, password.toCharArray())) {
+        if (security.users().verifyPassword(user, password.toCharArray())) {
             return Optional.of(new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user).toString());
         }
-        Audit.tell(user, host, false, "log in at REST", security.users().exists(user) ? "wrong password" : "unknown user");
+        Audit.log(user, host, false, "log in at REST", security.users().exists(user) ? "wrong password" : "unknown user");
         return Optional.empty();
     }
 
     @Override
     public Optional<String> logInByToken(String token, String host) {
-        Optional<String> principal = security.tokens().flatMap(tokens -> tokens.principal(token)).map(KafkaPrincipal::toString);
+        Optional<String> principal = security.oauthTokens().flatMap(tokens -> tokens.principal(token)).map(KafkaPrincipal::toString);
         if (principal.isEmpty()) {
-            Audit.tell("a client", host, false, "log in at REST", "invalid token");
+            Audit.log("a client", host, false, "log in at REST", "invalid token");
         }
         return principal;
     }
 
     @Override
-    public boolean allows(String principal, String host, Wish wish, String request) {
-        if (security.isClosed() && principal.equals(KafkaPrincipal.ANONYMOUS.toString())) {
-            return allowsAnonymous(host, wish, request);
+    public boolean allows(String principal, String host, Wish action, String request) {
+        if (security.isSecured() && principal.equals(KafkaPrincipal.ANONYMOUS.toString())) {
+            return allowsAnonymous(host, action, request);
         }
         int colon = principal.indexOf(':');
         Caller caller = new Caller(new KafkaPrincipal(principal.substring(0, colon), principal.substring(colon + 1)), host, security.authorizer().orElse(null));
         try {
-            caller.check(AclOperation.valueOf(wish.operation()), ResourceType.valueOf(wish.type()), wish.resource(), request);
+            caller.check(AclOperation.valueOf(action.operation()), ResourceType.valueOf(action.type()), action.resource(), request);
             return true;
         } catch (ApiException _) {
             return false;
@@ -75,24 +75,24 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
     }
 
     /** An unauthenticated caller needs an ACL that names the anonymous user. A permissive default is not enough. */
-    private boolean allowsAnonymous(String host, Wish wish, String request) {
+    private boolean allowsAnonymous(String host, Wish action, String request) {
         Authorizer acls = security.authorizer().orElse(null);
         Caller anonymous = new Caller(KafkaPrincipal.ANONYMOUS, host, acls);
-        AclOperation operation = AclOperation.valueOf(wish.operation());
-        ResourceType type = ResourceType.valueOf(wish.type());
-        boolean allowed = acls != null && acls.grantsByName(anonymous.name(), host, operation, type, wish.resource());
-        Audit.tell(anonymous, allowed, operation, type, wish.resource(), request);
+        AclOperation operation = AclOperation.valueOf(action.operation());
+        ResourceType type = ResourceType.valueOf(action.type());
+        boolean allowed = acls != null && acls.grantsByName(anonymous.name(), host, operation, type, action.resource());
+        Audit.log(anonymous, allowed, operation, type, action.resource(), request);
         return allowed;
     }
 
     @Override
     public boolean dependsOnHost(String principal) {
-        return security.authorizer().filter(acls -> acls.rules().dependOnHost(principal)).isPresent();
+        return security.authorizer().filter(acls -> acls.acls().dependsOnHost(principal)).isPresent();
     }
 
     @Override
     public SSLContext encryption() {
-        return security.encryption();
+        return security.sslContext();
     }
 
     @Override
@@ -121,7 +121,7 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
     }
 
     @Override
-    public void allow(String user, List<Wish> wishes) {
+    public void allow(String user, List<Wish> actions) {
         if (security.authorizer().isEmpty()) {
             throw new IllegalArgumentException("ACLs are disabled because clients do not authenticate; omit the permissions, or see 'millrace secure'");
         }
@@ -130,20 +130,20 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
             throw new IllegalArgumentException("ACLs for User:" + user + " would apply to other clients too; choose another name");
         }
         String principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user).toString();
-        List<ValueSet> rules = wishes.stream().distinct().map(wish -> {
-            boolean isPrefix = wish.resource().length() > 1 && wish.resource().endsWith("*");
-            String name = isPrefix ? wish.resource().substring(0, wish.resource().length() - 1) : wish.resource();
+        List<ValueSet> acls = actions.stream().distinct().map(action -> {
+            boolean isPrefix = action.resource().length() > 1 && action.resource().endsWith("*");
+            String name = isPrefix ? action.resource().substring(0, action.resource().length() - 1) : action.resource();
             if (name.isBlank()) {
                 throw new IllegalArgumentException("the topic name is empty; use * for all topics");
             }
-            if (wish.type().equals(ResourceType.TOPIC.name()) && !TOPICS.matcher(wish.resource()).matches()) {
-                throw new IllegalArgumentException("invalid topic name '" + wish.resource() + "': a name has up to 249"
+            if (action.type().equals(ResourceType.TOPIC.name()) && !TOPICS.matcher(action.resource()).matches()) {
+                throw new IllegalArgumentException("invalid topic name '" + action.resource() + "': a name has up to 249"
                         + " letters, digits, '.', '_' and '-', and a final * makes it a prefix; list several topics one by one");
             }
-            return new ValueSet(Authorizer.KIND, RuleText.of(new AclBinding(new ResourcePattern(ResourceType.valueOf(wish.type()), name, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL),
-                    new AccessControlEntry(principal, "*", AclOperation.valueOf(wish.operation()), AclPermissionType.ALLOW))), new byte[0]);
+            return new ValueSet(Authorizer.KIND, AclCodec.encode(new AclBinding(new ResourcePattern(ResourceType.valueOf(action.type()), name, isPrefix ? PatternType.PREFIXED : PatternType.LITERAL),
+                    new AccessControlEntry(principal, "*", AclOperation.valueOf(action.operation()), AclPermissionType.ALLOW))), new byte[0]);
         }).toList();
-        metadata.decide(_ -> rules);
+        metadata.decide(_ -> acls);
     }
 
     private static void checkName(String user) {
@@ -157,12 +157,12 @@ record OtherDoors(Security security, ClusterMetadata metadata) implements Access
     @Override
     public boolean removeUser(String name) {
         AtomicBoolean existed = new AtomicBoolean();
-        metadata.decide(now -> {
-            existed.set(Users.all(now).containsKey(name));
-            List<MetadataRecord> records = new ArrayList<>(UserChanges.removal(name, now));
+        metadata.decide(image -> {
+            existed.set(Users.all(image).containsKey(name));
+            List<MetadataRecord> records = new ArrayList<>(UserChanges.removal(name, image));
             // The ACLs of User:* apply to all users, even if one user has that name.
             if (existed.get() && !name.equals("*")) {
-                records.addAll(Revocation.of(name, now, security.authorizer()));
+                records.addAll(Revocation.of(name, image, security.authorizer()));
             }
             return records;
         });

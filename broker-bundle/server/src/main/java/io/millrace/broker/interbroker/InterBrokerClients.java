@@ -2,8 +2,8 @@ package io.millrace.broker.interbroker;
 
 import io.millrace.broker.cluster.Cluster;
 import io.millrace.broker.login.PlatformLogins;
-import io.millrace.broker.network.Entrance;
-import io.millrace.broker.network.Entrance.Callers;
+import io.millrace.broker.network.ListenerSecurity;
+import io.millrace.broker.network.ListenerSecurity.Callers;
 import io.millrace.broker.network.Listener;
 import io.millrace.broker.peer.Hello;
 import io.millrace.broker.peer.PeerStream;
@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * clients authenticate to every node with the secret of their process, and reach other nodes through loopback relays.
  * Thread-safe.
  */
-public final class Visitors implements Cluster.InterBrokerService {
+public final class InterBrokerClients implements Cluster.InterBrokerService {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Visitors.class);
+    private static final Logger LOG = LoggerFactory.getLogger(InterBrokerClients.class);
     private static final String LOOPBACK = InetAddress.getLoopbackAddress().getHostAddress();
 
     private final Cluster cluster;
@@ -41,7 +41,7 @@ public final class Visitors implements Cluster.InterBrokerService {
      * @param logins authenticates those clients; null if the node is unsecured
      * @param callers creates the authorization context of a principal
      */
-    public Visitors(Cluster cluster, int self, Listener internal, PlatformLogins logins, Callers callers) {
+    public InterBrokerClients(Cluster cluster, int self, Listener internal, PlatformLogins logins, Callers callers) {
         this.cluster = cluster;
         this.self = self;
         this.internal = internal;
@@ -59,21 +59,21 @@ public final class Visitors implements Cluster.InterBrokerService {
     @Override
     public void serve(Hello from, KafkaPreamble visit, PeerStream stream) throws IOException, InterruptedException {
         boolean isNode = visit.secret().isEmpty();
-        Map<Integer, Node> known = new ConcurrentHashMap<>();
-        Node here = new Node(self, LOOPBACK, visit.port());
-        Endpoint told = Endpoint.internal(here, id -> Optional.ofNullable(known.computeIfAbsent(id, node -> at(from.node(), node))));
-        Entrance entrance = isNode ? new Entrance(null, null, (_, address) -> callers.caller(new KafkaPrincipal("Platform", "node-" + from.node()), address), null)
-                : new Entrance(null, new PlatformLogins(visit.secret()), callers, null);
-        internal.serve(stream.channel(), stream.tls(), told, entrance);
+        Map<Integer, Node> addresses = new ConcurrentHashMap<>();
+        Node local = new Node(self, LOOPBACK, visit.port());
+        Endpoint endpoint = Endpoint.internal(local, id -> Optional.ofNullable(addresses.computeIfAbsent(id, node -> relayAddress(from.node(), node))));
+        ListenerSecurity security = isNode ? new ListenerSecurity(null, null, (_, address) -> callers.caller(new KafkaPrincipal("Platform", "node-" + from.node()), address), null)
+                : new ListenerSecurity(null, new PlatformLogins(visit.secret()), callers, null);
+        internal.serve(stream.channel(), stream.tls(), endpoint, security);
     }
 
     /** Returns the relay on node {@code clientNode} that leads to {@code node}; null if it is currently unknown. */
-    private Node at(int asked, int node) {
+    private Node relayAddress(int clientNode, int node) {
         try {
-            int port = cluster.localPort(asked, node);
+            int port = cluster.localPort(clientNode, node);
             return port == 0 ? null : new Node(node, LOOPBACK, port);
         } catch (IOException e) {
-            LOG.debug("cannot give an in-process client on node {} the address of node {}: {}", asked, node, e.toString());
+            LOG.debug("cannot give an in-process client on node {} the address of node {}: {}", clientNode, node, e.toString());
             return null;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

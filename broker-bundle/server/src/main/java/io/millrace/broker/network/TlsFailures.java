@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLException;
 
 /** Explains in one sentence why a TLS handshake failed, and how to fix it. */
-final class TlsTrouble {
+final class TlsFailures {
 
     private static final Map<String, String> KNOWN = new TreeMap<>(Map.of(
             "nrecognized SSL message", "the client does not use TLS; set security.protocol=SASL_SSL in the client, or SSL if it has a certificate",
@@ -18,15 +18,15 @@ final class TlsTrouble {
             "unable to find valid certification path", "the client's certificate is signed by a CA that is not in ssl.ca",
             "protocol_version", "the client supports none of the enabled TLS versions (ssl.enabled.protocols)"));
 
-    private TlsTrouble() {
+    private TlsFailures() {
     }
 
-    static String told(SSLException refused) {
-        StringBuilder all = new StringBuilder();
-        for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
-            all.append(cause.getMessage()).append('\n');
+    static String describe(SSLException failure) {
+        StringBuilder messages = new StringBuilder();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            messages.append(cause.getMessage()).append('\n');
         }
-        return KNOWN.entrySet().stream().filter(known -> all.indexOf(known.getKey()) >= 0).map(Map.Entry::getValue).findFirst()
-                .orElse("TLS handshake failed: " + refused.getMessage());
+        return KNOWN.entrySet().stream().filter(known -> messages.indexOf(known.getKey()) >= 0).map(Map.Entry::getValue).findFirst()
+                .orElse("TLS handshake failed: " + failure.getMessage());
     }
 }

@@ -24,12 +24,12 @@ import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslSer
  * Validates OAUTHBEARER tokens that an identity provider has signed (KIP-768). It uses Kafka's own validator, so the
  * settings mean the same as in Kafka. Thread-safe.
  */
-public final class Tokens {
+public final class OAuthTokens {
 
     public static final String MECHANISM = "OAUTHBEARER";
-    private static final String KEYS = "sasl.oauthbearer.jwks.endpoint.url";
+    private static final String JWKS_URL = "sasl.oauthbearer.jwks.endpoint.url";
     /** The system property in which Kafka requires the operator to allow the URL. */
-    private static final String ALLOWED = BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG;
+    private static final String ALLOWED_URLS = BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG;
 
     private final JwtValidator validator = new DefaultJwtValidator();
 
@@ -39,27 +39,27 @@ public final class Tokens {
      * @param settings the settings that start with {@code sasl.oauthbearer.}
      * @throws IllegalStateException if the keys cannot be fetched; the message names the setting
      */
-    public Tokens(Map<String, String> settings) {
-        Map<String, String> given = new HashMap<>(settings);
-        given.values().removeIf(String::isBlank);
-        String url = given.get(KEYS);
+    public OAuthTokens(Map<String, String> settings) {
+        Map<String, String> configured = new HashMap<>(settings);
+        configured.values().removeIf(String::isBlank);
+        String url = configured.get(JWKS_URL);
         if (url == null) {
-            throw new IllegalStateException("sasl.enabled.mechanisms includes " + MECHANISM + ", but no signing keys are configured; set " + KEYS
+            throw new IllegalStateException("sasl.enabled.mechanisms includes " + MECHANISM + ", but no signing keys are configured; set " + JWKS_URL
                     + " to the identity provider's keys (JWKS)");
         }
         // The author of the configuration is the operator, so the configured URL is allowed.
-        if (System.getProperty(ALLOWED) == null) {
-            System.setProperty(ALLOWED, url);
+        if (System.getProperty(ALLOWED_URLS) == null) {
+            System.setProperty(ALLOWED_URLS, url);
         }
         try {
-            validator.configure(BrokerSecurityConfigs.CONFIG_DEF.parse(given), MECHANISM,
+            validator.configure(BrokerSecurityConfigs.CONFIG_DEF.parse(configured), MECHANISM,
                     List.of(new AppConfigurationEntry(OAuthBearerLoginModule.class.getName(), LoginModuleControlFlag.REQUIRED, Map.of())));
         } catch (RuntimeException e) {
             Throwable root = e;
             while (root.getCause() != null) {
                 root = root.getCause();
             }
-            throw new IllegalStateException(KEYS + "=" + url + ": the identity provider's keys cannot be used: " + root.getMessage() + "; correct the sasl.oauthbearer.* settings",
+            throw new IllegalStateException(JWKS_URL + "=" + url + ": the identity provider's keys cannot be used: " + root.getMessage() + "; correct the sasl.oauthbearer.* settings",
                     e);
         }
     }
@@ -73,12 +73,12 @@ public final class Tokens {
         }
     }
 
-    SaslServer server(Logins.Reason reason) {
-        return new OAuthBearerSaslServer(new Looking(validator, reason));
+    SaslServer server(Logins.FailureReason reason) {
+        return new OAuthBearerSaslServer(new ValidatorCallbackHandler(validator, reason));
     }
 
     /** The callback handler of one authentication. */
-    private record Looking(JwtValidator validator, Logins.Reason reason) implements AuthenticateCallbackHandler {
+    private record ValidatorCallbackHandler(JwtValidator validator, Logins.FailureReason reason) implements AuthenticateCallbackHandler {
 
         @Override
         public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
@@ -89,22 +89,22 @@ public final class Tokens {
         public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
             for (Callback callback : callbacks) {
                 switch (callback) {
-                    case OAuthBearerValidatorCallback token -> look(token);
+                    case OAuthBearerValidatorCallback token -> validate(token);
                     // SASL extensions are accepted but not used.
-                    case OAuthBearerExtensionsValidatorCallback more -> more.inputExtensions().map().keySet().forEach(more::valid);
+                    case OAuthBearerExtensionsValidatorCallback extensions -> extensions.inputExtensions().map().keySet().forEach(extensions::valid);
                     default -> throw new UnsupportedCallbackException(callback);
                 }
             }
         }
 
-        private void look(OAuthBearerValidatorCallback callback) {
+        private void validate(OAuthBearerValidatorCallback callback) {
             try {
                 callback.token(validator.validate(callback.tokenValue()));
             } catch (JwtValidatorException e) {
                 // The reason follows the token's claims, which are in braces.
-                String told = String.valueOf(e.getMessage());
-                int behind = told.lastIndexOf("}) rejected ");
-                reason.because("invalid token: " + told.substring(behind < 0 ? 0 : behind + 3));
+                String message = String.valueOf(e.getMessage());
+                int claimsEnd = message.lastIndexOf("}) rejected ");
+                reason.set("invalid token: " + message.substring(claimsEnd < 0 ? 0 : claimsEnd + 3));
                 callback.error("invalid_token", null, null);
             }
         }

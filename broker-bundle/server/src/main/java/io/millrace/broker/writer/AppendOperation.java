@@ -2,7 +2,7 @@ package io.millrace.broker.writer;
 
 import io.millrace.api.log.LogWriter.Appended;
 import io.millrace.api.log.LogWriter.Batch;
-import io.millrace.broker.network.LocalConnection.Reply;
+import io.millrace.broker.network.LocalConnection.PendingResponse;
 import io.millrace.broker.network.LocalConnection;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -20,26 +20,26 @@ import org.apache.kafka.common.requests.ProduceResponse;
  * request is served, so that sequence numbers stay in order. A failure after the append is not retried, because the
  * batch may or may not be in the log.
  */
-final class Append implements Order<List<Appended>> {
+final class AppendOperation implements WriterOperation<List<Appended>> {
 
-    private static final Set<Errors> PASSING = EnumSet.of(Errors.KAFKA_STORAGE_ERROR, Errors.NOT_ENOUGH_REPLICAS, Errors.CONCURRENT_TRANSACTIONS);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final Set<Errors> RETRIABLE = EnumSet.of(Errors.KAFKA_STORAGE_ERROR, Errors.NOT_ENOUGH_REPLICAS, Errors.CONCURRENT_TRANSACTIONS);
+    private static final long RETRY_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final WriterRequests requests;
-    private final long patienceNanos;
-    private final Runnable answered;
+    private final long timeoutNanos;
+    private final Runnable onResponse;
     private final CompletableFuture<List<Appended>> result = new CompletableFuture<>();
     private final List<Part> parts;
     /** The parts of the request in flight. */
-    private List<Part> asked;
+    private List<Part> inFlight;
     /** Null if no response is pending. */
-    private Reply reply;
+    private PendingResponse pending;
 
-    /** @param answered runs before the result completes */
-    Append(WriterRequests requests, List<Batch> batches, long patienceNanos, Runnable answered) {
+    /** @param onResponse runs before the result completes */
+    AppendOperation(WriterRequests requests, List<Batch> batches, long timeoutNanos, Runnable onResponse) {
         this.requests = requests;
-        this.patienceNanos = patienceNanos;
-        this.answered = answered;
+        this.timeoutNanos = timeoutNanos;
+        this.onResponse = onResponse;
         this.parts = batches.stream().map(Part::new).toList();
     }
 
@@ -50,21 +50,21 @@ final class Append implements Order<List<Appended>> {
 
     @Override
     public void serve(LocalConnection connection, BooleanSupplier closed) throws InterruptedException {
-        long began = System.nanoTime();
-        asked = parts;
+        long start = System.nanoTime();
+        inFlight = parts;
         while (true) {
-            List<Batch> batches = asked.stream().map(part -> part.batch).toList();
-            reply = connection.serve(requests.append(batches), bytes(batches));
-            if (!reply.hasFailures()) {
+            List<Batch> batches = inFlight.stream().map(part -> part.batch).toList();
+            pending = connection.serve(requests.append(batches), bytes(batches));
+            if (!pending.hasFailures()) {
                 return;
             }
-            read();
-            asked = asked.stream().filter(Part::isWorthAnotherTry).toList();
-            if (asked.isEmpty() || closed.getAsBoolean() || System.nanoTime() - began > patienceNanos) {
+            readResponse();
+            inFlight = inFlight.stream().filter(Part::isRetriable).toList();
+            if (inFlight.isEmpty() || closed.getAsBoolean() || System.nanoTime() - start > timeoutNanos) {
                 return;
             }
-            asked.forEach(part -> part.header.restore());
-            LockSupport.parkNanos(this, PAUSE_NANOS);
+            inFlight.forEach(part -> part.header.restore());
+            LockSupport.parkNanos(this, RETRY_BACKOFF_NANOS);
         }
     }
 
@@ -76,38 +76,38 @@ final class Append implements Order<List<Appended>> {
         return bytes;
     }
 
-    private void read() throws InterruptedException {
-        List<Appended> answers = requests.appended(asked.stream().map(part -> part.batch).toList(), (ProduceResponse) reply.await());
-        for (int i = 0; i < answers.size(); i++) {
-            asked.get(i).appended = answers.get(i);
+    private void readResponse() throws InterruptedException {
+        List<Appended> results = requests.appended(inFlight.stream().map(part -> part.batch).toList(), (ProduceResponse) pending.await());
+        for (int i = 0; i < results.size(); i++) {
+            inFlight.get(i).appended = results.get(i);
         }
-        reply = null;
+        pending = null;
     }
 
     @Override
-    public void answer() throws InterruptedException {
-        if (reply != null) {
-            read();
+    public void awaitResponse() throws InterruptedException {
+        if (pending != null) {
+            readResponse();
         }
         List<Appended> all = new ArrayList<>();
         parts.forEach(part -> all.add(part.appended));
-        answered.run();
+        onResponse.run();
         result.complete(all);
     }
 
     private static final class Part {
 
         private final Batch batch;
-        private final FirstHeader header;
+        private final OriginalHeader header;
         private Appended appended;
 
         Part(Batch batch) {
             this.batch = batch;
-            this.header = FirstHeader.of(batch);
+            this.header = OriginalHeader.of(batch);
         }
 
-        boolean isWorthAnotherTry() {
-            return PASSING.contains(Errors.forCode(appended.error()));
+        boolean isRetriable() {
+            return RETRIABLE.contains(Errors.forCode(appended.error()));
         }
     }
 }

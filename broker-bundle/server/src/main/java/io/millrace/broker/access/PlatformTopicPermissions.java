@@ -11,25 +11,25 @@ import org.apache.kafka.common.resource.ResourceType;
  * a user who may read all topics would see every connector's password, and a user who may write to all topics could
  * create connectors.
  */
-final class PlatformTopicRights {
+final class PlatformTopicPermissions {
 
-    private static final Map<String, AclOperation> TO_READ = Map.of(
+    private static final Map<String, AclOperation> REQUIRED_TO_READ = Map.of(
             "connect-configs", AclOperation.DESCRIBE_CONFIGS,
             "connect-offsets", AclOperation.DESCRIBE,
             "connect-status", AclOperation.DESCRIBE);
     /** A topic that cannot be read is not listed either, or a subscription to a pattern would fail on it. */
-    private static final Set<AclOperation> READING =
+    private static final Set<AclOperation> READ_OPERATIONS =
             EnumSet.of(AclOperation.READ, AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
 
-    private PlatformTopicRights() {
+    private PlatformTopicPermissions() {
     }
 
     static boolean protects(ResourceType type, String name) {
-        return type == ResourceType.TOPIC && TO_READ.containsKey(name);
+        return type == ResourceType.TOPIC && REQUIRED_TO_READ.containsKey(name);
     }
 
     /** @param topic a {@linkplain #protects protected} topic */
-    static AclOperation onCluster(AclOperation operation, String topic) {
-        return READING.contains(operation) ? TO_READ.get(topic) : AclOperation.ALTER_CONFIGS;
+    static AclOperation requiredClusterOperation(AclOperation operation, String topic) {
+        return READ_OPERATIONS.contains(operation) ? REQUIRED_TO_READ.get(topic) : AclOperation.ALTER_CONFIGS;
     }
 }

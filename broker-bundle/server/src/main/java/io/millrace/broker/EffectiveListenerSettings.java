@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The effective values of Kafka's listener settings, with the ports that were actually bound. */
-final class ListenerFacts {
+final class EffectiveListenerSettings {
 
-    private ListenerFacts() {
+    private EffectiveListenerSettings() {
     }
 
     /** @param bound the bound listeners, in the order of {@code clients} */
@@ -18,12 +18,12 @@ final class ListenerFacts {
         List<String> listeners = new ArrayList<>();
         List<String> advertised = new ArrayList<>();
         for (int i = 0; i < clients.size(); i++) {
-            ClientListener one = clients.get(i);
-            listeners.add(one.name() + "://" + new HostPort(one.bind().host(), bound.get(i).address().getPort()));
-            advertised.add(one.name() + "://" + BrokerConfig.advertised(one, bound.get(i).address()));
+            ClientListener listener = clients.get(i);
+            listeners.add(listener.name() + "://" + new HostPort(listener.bind().host(), bound.get(i).address().getPort()));
+            advertised.add(listener.name() + "://" + BrokerConfig.advertised(listener, bound.get(i).address()));
         }
         return Map.of("listeners", String.join(",", listeners), "advertised.listeners", String.join(",", advertised),
-                "listener.security.protocol.map", clients.stream().map(one -> one.name() + ":" + one.protocol().name).collect(Collectors.joining(",")),
+                "listener.security.protocol.map", clients.stream().map(listener -> listener.name() + ":" + listener.protocol().name).collect(Collectors.joining(",")),
                 "inter.broker.listener.name", clients.getFirst().name(), "security.inter.broker.protocol", clients.getFirst().protocol().name,
                 "authorizer.class.name", security.authorizer().isPresent() ? "org.apache.kafka.metadata.authorizer.StandardAuthorizer" : "");
     }

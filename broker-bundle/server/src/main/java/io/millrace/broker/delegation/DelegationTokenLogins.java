@@ -14,16 +14,16 @@ import org.apache.kafka.common.security.token.delegation.internals.DelegationTok
  * Authenticates clients by SCRAM with {@code tokenauth=true}: the token ID is the user name, the HMAC the password.
  * Thread-safe.
  */
-public record TokenLogins(DelegationTokens tokens, Supplier<ClusterImage> image, InstantSource clock) {
+public record DelegationTokenLogins(DelegationTokens tokens, Supplier<ClusterImage> image, InstantSource clock) {
 
     /** @return whether the token is valid; if not, the callback stays empty and authentication fails */
-    public boolean answer(ScramMechanism mechanism, String id, DelegationTokenCredentialCallback callback) {
+    public boolean supplyCredential(ScramMechanism mechanism, String id, DelegationTokenCredentialCallback callback) {
         Optional<DelegationToken> token = tokens.valid(image.get(), id, clock.millis());
         token.ifPresent(valid -> {
             callback.tokenOwner(valid.owner().getName());
             callback.tokenExpiryTimestamp(valid.expiresAt());
             try {
-                callback.scramCredential(new ScramFormatter(mechanism).generateCredential(Base64.getEncoder().encodeToString(tokens.secret(id)), mechanism.minIterations()));
+                callback.scramCredential(new ScramFormatter(mechanism).generateCredential(Base64.getEncoder().encodeToString(tokens.hmac(id)), mechanism.minIterations()));
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException(e);
             }

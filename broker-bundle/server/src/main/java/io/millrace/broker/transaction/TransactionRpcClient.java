@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends the inter-broker requests of transactions whose coordinator and partitions are on different nodes. */
-final class OtherCoordinators {
+final class TransactionRpcClient {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OtherCoordinators.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionRpcClient.class);
     /** The AddPartitionsToTxn versions that brokers use among themselves. */
     private static final short ADD_VERSION = 5;
     private static final short VERIFY_VERSION = 4;
@@ -39,7 +39,7 @@ final class OtherCoordinators {
     private final Partitions partitions;
     private final Brokers brokers;
 
-    OtherCoordinators(Partitions partitions, Brokers brokers) {
+    TransactionRpcClient(Partitions partitions, Brokers brokers) {
         this.partitions = partitions;
         this.brokers = brokers;
     }
@@ -47,23 +47,23 @@ final class OtherCoordinators {
     /**
      * Adds partitions that this node leads to a transaction, or verifies that they are part of it.
      *
-     * @param keeper the partition of the transaction's coordinator
+     * @param coordinatorPartition the partition of the transaction's coordinator
      */
-    Map<TopicPartition, Errors> enter(TopicPartition keeper, String id, Producer producer, Collection<TopicPartition> entering, boolean adds) {
+    Map<TopicPartition, Errors> addOrVerify(TopicPartition coordinatorPartition, String id, Producer producer, Collection<TopicPartition> topicPartitions, boolean adds) {
         AddPartitionsToTxnTopicCollection topics = new AddPartitionsToTxnTopicCollection();
-        byTopic(entering).forEach((topic, indexes) -> topics.add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(indexes)));
+        byTopic(topicPartitions).forEach((topic, indexes) -> topics.add(new AddPartitionsToTxnTopic().setName(topic).setPartitions(indexes)));
         AddPartitionsToTxnTransactionCollection transactions = new AddPartitionsToTxnTransactionCollection();
         transactions.add(new AddPartitionsToTxnTransaction().setTransactionalId(id).setProducerId(producer.id()).setProducerEpoch(producer.epoch())
                 .setVerifyOnly(!adds).setTopics(topics));
-        int node = partitions.leaderNode(keeper).orElse(PartitionState.NO_LEADER);
+        int node = partitions.leaderNode(coordinatorPartition).orElse(PartitionState.NO_LEADER);
         try {
-            AddPartitionsToTxnResponse response = (AddPartitionsToTxnResponse) brokers.ask(node, new AddPartitionsToTxnRequest(
+            AddPartitionsToTxnResponse response = (AddPartitionsToTxnResponse) brokers.send(node, new AddPartitionsToTxnRequest(
                     new AddPartitionsToTxnRequestData().setTransactions(transactions), adds ? ADD_VERSION : VERIFY_VERSION));
             Errors all = Errors.forCode(response.data().errorCode());
-            return all == Errors.NONE ? response.errors().getOrDefault(id, Map.of()) : same(entering, all);
+            return all == Errors.NONE ? response.errors().getOrDefault(id, Map.of()) : errorForAll(topicPartitions, all);
         } catch (IOException e) {
             LOG.debug("transaction {}: node {} does not respond: {}", id, node, e.toString());
-            return same(entering, Errors.COORDINATOR_NOT_AVAILABLE);
+            return errorForAll(topicPartitions, Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }
 
@@ -72,19 +72,19 @@ final class OtherCoordinators {
      *
      * @return the error of each partition; NONE on success
      */
-    Map<TopicPartition, Errors> end(int node, Collection<TopicPartition> ended, long producerId, short producerEpoch, boolean commit, int coordinatorEpoch,
+    Map<TopicPartition, Errors> writeMarkers(int node, Collection<TopicPartition> topicPartitions, long producerId, short producerEpoch, boolean commit, int coordinatorEpoch,
             int transactionVersion) {
         WritableTxnMarker marker = new WritableTxnMarker().setProducerId(producerId).setProducerEpoch(producerEpoch).setTransactionResult(commit)
                 .setCoordinatorEpoch(coordinatorEpoch).setTransactionVersion((byte) transactionVersion)
-                .setTopics(byTopic(ended).entrySet().stream().map(topic -> new WritableTxnMarkerTopic().setName(topic.getKey())
+                .setTopics(byTopic(topicPartitions).entrySet().stream().map(topic -> new WritableTxnMarkerTopic().setName(topic.getKey())
                         .setPartitionIndexes(topic.getValue())).toList());
         try {
-            WriteTxnMarkersResponse response = (WriteTxnMarkersResponse) brokers.ask(node,
+            WriteTxnMarkersResponse response = (WriteTxnMarkersResponse) brokers.send(node,
                     new WriteTxnMarkersRequest.Builder(new WriteTxnMarkersRequestData().setMarkers(List.of(marker))).build(ApiKeys.WRITE_TXN_MARKERS.latestVersion()));
-            return response.errorsByProducerId().getOrDefault(producerId, same(ended, Errors.UNKNOWN_SERVER_ERROR));
+            return response.errorsByProducerId().getOrDefault(producerId, errorForAll(topicPartitions, Errors.UNKNOWN_SERVER_ERROR));
         } catch (IOException e) {
             LOG.debug("node {} does not respond to WriteTxnMarkers: {}", node, e.toString());
-            return same(ended, Errors.NETWORK_EXCEPTION);
+            return errorForAll(topicPartitions, Errors.NETWORK_EXCEPTION);
         }
     }
 
@@ -94,7 +94,7 @@ final class OtherCoordinators {
         return topics;
     }
 
-    private static Map<TopicPartition, Errors> same(Collection<TopicPartition> all, Errors error) {
+    private static Map<TopicPartition, Errors> errorForAll(Collection<TopicPartition> all, Errors error) {
         Map<TopicPartition, Errors> errors = new HashMap<>();
         all.forEach(partition -> errors.put(partition, error));
         return errors;

@@ -8,20 +8,20 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** A batch that waits to be appended by its partition's current leader. */
-final class Delivery {
+final class PendingBatch {
 
     private final Batch batch;
     private final TopicPartition partition;
     private final long deadline;
-    private final FirstHeader header;
-    private final CompletableFuture<Appended> answer = new CompletableFuture<>();
+    private final OriginalHeader header;
+    private final CompletableFuture<Appended> result = new CompletableFuture<>();
 
     /** @param deadline the end of retries, in {@link System#nanoTime} units */
-    Delivery(Batch batch, long deadline) {
+    PendingBatch(Batch batch, long deadline) {
         this.batch = batch;
         this.partition = new TopicPartition(batch.topic(), batch.partition());
         this.deadline = deadline;
-        this.header = FirstHeader.of(batch);
+        this.header = OriginalHeader.of(batch);
     }
 
     Batch batch() {
@@ -32,7 +32,7 @@ final class Delivery {
         return partition;
     }
 
-    boolean isOverdue() {
+    boolean isExpired() {
         return System.nanoTime() - deadline > 0;
     }
 
@@ -41,12 +41,12 @@ final class Delivery {
         header.restore();
     }
 
-    CompletableFuture<Appended> answer() {
-        return answer;
+    CompletableFuture<Appended> result() {
+        return result;
     }
 
-    void answered(Appended appended) {
+    void complete(Appended appended) {
         // An earlier attempt stored it but lost the response, and the leader no longer knows the offset.
-        answer.complete(appended.error() == Errors.DUPLICATE_SEQUENCE_NUMBER.code() ? new Appended(Errors.NONE.code(), null, -1, RecordBatch.NO_TIMESTAMP) : appended);
+        result.complete(appended.error() == Errors.DUPLICATE_SEQUENCE_NUMBER.code() ? new Appended(Errors.NONE.code(), null, -1, RecordBatch.NO_TIMESTAMP) : appended);
     }
 }

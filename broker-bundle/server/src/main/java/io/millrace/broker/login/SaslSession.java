@@ -19,7 +19,7 @@ import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
  * The SASL state of one connection, including re-authentication (KIP-368). It computes responses and has no socket. The
  * connection must be closed after a failure. Confined to one thread at a time.
  */
-public final class SaslLogin {
+public final class SaslSession {
 
     private final Logins logins;
     private String mechanism;
@@ -30,7 +30,7 @@ public final class SaslLogin {
     private String reason = "";
     private long expiresAt = Long.MAX_VALUE;
 
-    public SaslLogin(Logins logins) {
+    public SaslSession(Logins logins) {
         this.logins = logins;
     }
 
@@ -47,7 +47,7 @@ public final class SaslLogin {
         }
         mechanism = request.mechanism();
         isRaw = version == 0;
-        server = logins.server(mechanism, why -> reason = why);
+        server = logins.server(mechanism, text -> reason = text);
         return new SaslHandshakeResponse(response);
     }
 
@@ -59,8 +59,8 @@ public final class SaslLogin {
     /** @return the response to a raw SASL token; empty on failure, which such a client sees as a closed connection */
     public Optional<byte[]> token(byte[] token, long nowMillis) {
         try {
-            byte[] answer = evaluate(token, nowMillis);
-            return Optional.of(answer == null ? new byte[0] : answer);
+            byte[] challenge = evaluate(token, nowMillis);
+            return Optional.of(challenge == null ? new byte[0] : challenge);
         } catch (SaslException | SaslAuthenticationException e) {
             fail(e);
             return Optional.empty();
@@ -75,41 +75,41 @@ public final class SaslLogin {
                     .setErrorMessage("SaslAuthenticate request received without a SaslHandshake before it"));
         }
         try {
-            byte[] answer = evaluate(request.authBytes(), nowMillis);
+            byte[] challenge = evaluate(request.authBytes(), nowMillis);
             boolean isDone = server == null;
-            return new SaslAuthenticateResponse(response.setAuthBytes(answer == null ? new byte[0] : answer)
+            return new SaslAuthenticateResponse(response.setAuthBytes(challenge == null ? new byte[0] : challenge)
                     .setSessionLifetimeMs(isDone && expiresAt != Long.MAX_VALUE ? Math.max(0, expiresAt - nowMillis) : 0));
         } catch (SaslException | SaslAuthenticationException e) {
-            String told = e instanceof SaslAuthenticationException ? e.getMessage()
+            String message = e instanceof SaslAuthenticationException ? e.getMessage()
                     : "Authentication failed during authentication due to invalid credentials with SASL mechanism " + mechanism;
             fail(e);
-            return new SaslAuthenticateResponse(response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code()).setErrorMessage(told));
+            return new SaslAuthenticateResponse(response.setErrorCode(Errors.SASL_AUTHENTICATION_FAILED.code()).setErrorMessage(message));
         }
     }
 
     private byte[] evaluate(byte[] token, long nowMillis) throws SaslException {
-        byte[] answer = server.evaluateResponse(token);
+        byte[] challenge = server.evaluateResponse(token);
         if (server.isComplete()) {
-            KafkaPrincipal known = logins.principal(server);
-            if (principal != null && !principal.equals(known)) {
-                throw new SaslAuthenticationException("Cannot change principals during re-authentication from " + principal + " to " + known);
+            KafkaPrincipal authenticated = logins.principal(server);
+            if (principal != null && !principal.equals(authenticated)) {
+                throw new SaslAuthenticationException("Cannot change principals during re-authentication from " + principal + " to " + authenticated);
             }
-            principal = known;
-            Object until = server.getNegotiatedProperty(SaslInternalConfigs.CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);
-            expiresAt = Math.min(until instanceof Long end ? end : Long.MAX_VALUE, logins.lifetimeMillis().map(millis -> nowMillis + millis).orElse(Long.MAX_VALUE));
-            end();
+            principal = authenticated;
+            Object credentialExpiry = server.getNegotiatedProperty(SaslInternalConfigs.CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);
+            expiresAt = Math.min(credentialExpiry instanceof Long end ? end : Long.MAX_VALUE, logins.lifetimeMillis().map(millis -> nowMillis + millis).orElse(Long.MAX_VALUE));
+            disposeServer();
         }
-        return answer;
+        return challenge;
     }
 
-    private void fail(Exception refused) {
-        String told = String.valueOf(refused.getMessage());
-        failure = told.contains("client nonce") ? "the client sends its SCRAM nonce twice, as librdkafka before 2.6.1 does; use PLAIN or upgrade the client"
-                : told.contains("principals") || reason.isEmpty() ? told : reason;
-        end();
+    private void fail(Exception cause) {
+        String message = String.valueOf(cause.getMessage());
+        failure = message.contains("client nonce") ? "the client sends its SCRAM nonce twice, as librdkafka before 2.6.1 does; use PLAIN or upgrade the client"
+                : message.contains("principals") || reason.isEmpty() ? message : reason;
+        disposeServer();
     }
 
-    private void end() {
+    private void disposeServer() {
         try {
             server.dispose();
         } catch (SaslException e) {
@@ -130,7 +130,7 @@ public final class SaslLogin {
     }
 
     /** Whether the session has expired without re-authentication. */
-    public boolean isOver(long nowMillis) {
+    public boolean isExpired(long nowMillis) {
         return nowMillis > expiresAt;
     }
 }

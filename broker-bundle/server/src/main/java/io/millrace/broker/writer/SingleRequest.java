@@ -1,6 +1,6 @@
 package io.millrace.broker.writer;
 
-import io.millrace.broker.network.LocalConnection.Reply;
+import io.millrace.broker.network.LocalConnection.PendingResponse;
 import io.millrace.broker.network.LocalConnection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -10,17 +10,17 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 
 /** An operation of one request and one response. */
-final class Question<T> implements Order<T> {
+final class SingleRequest<T> implements WriterOperation<T> {
 
     private final AbstractRequest request;
-    private final Function<AbstractResponse, T> reading;
+    private final Function<AbstractResponse, T> parser;
     private final CompletableFuture<T> result = new CompletableFuture<>();
-    private Reply reply;
+    private PendingResponse pending;
 
-    /** @param reading parses the response, and throws if it is an error */
-    Question(AbstractRequest request, Function<AbstractResponse, T> reading) {
+    /** @param parser parses the response, and throws if it is an error */
+    SingleRequest(AbstractRequest request, Function<AbstractResponse, T> parser) {
         this.request = request;
-        this.reading = reading;
+        this.parser = parser;
     }
 
     @Override
@@ -30,12 +30,12 @@ final class Question<T> implements Order<T> {
 
     @Override
     public void serve(LocalConnection connection, BooleanSupplier closed) {
-        reply = connection.serve(request, request.data().size(new ObjectSerializationCache(), request.version()));
+        pending = connection.serve(request, request.data().size(new ObjectSerializationCache(), request.version()));
     }
 
     @Override
-    public void answer() throws InterruptedException {
-        read(reply.await());
+    public void awaitResponse() throws InterruptedException {
+        complete(pending.await());
     }
 
     AbstractRequest request() {
@@ -43,9 +43,9 @@ final class Question<T> implements Order<T> {
     }
 
     /** Completes the result. */
-    void read(AbstractResponse response) {
+    void complete(AbstractResponse response) {
         try {
-            result.complete(reading.apply(response));
+            result.complete(parser.apply(response));
         } catch (RuntimeException e) {
             result.completeExceptionally(e);
         }
