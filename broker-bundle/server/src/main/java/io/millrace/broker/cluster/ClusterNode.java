@@ -19,7 +19,7 @@ import io.millrace.broker.quorum.Transport;
 import io.millrace.broker.quorum.Member;
 import io.millrace.broker.quorum.Quorum;
 import io.millrace.broker.replica.PartitionId;
-import io.millrace.broker.replica.Replicas;
+import io.millrace.broker.replica.ReplicaManager;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.ByteBuffer;
@@ -70,7 +70,7 @@ final class ClusterNode implements AutoCloseable {
     private final ActiveController controller;
     private final OfflinePartitions offline;
     private final Lease lease;
-    private final Replicas replicas;
+    private final ReplicaManager replicas;
     private volatile boolean isQuorumLeader;
     /** Null until the controller is constructed; the quorum can report a leader before that. */
     private volatile ActiveController controllerToNotify;
@@ -91,7 +91,7 @@ final class ClusterNode implements AutoCloseable {
                 image -> Boolean.parseBoolean(metadata.settingsBy(image).value(UncleanLeaderElection.ENABLE).strip()));
         this.controller = new ActiveController(self, images, quorum, TIMES, this::isDead, offline::onMetadataChange);
         this.lease = new Lease(this::sendHeartbeat, TIMES, leaseChanged);
-        this.replicas = new Replicas(self, images, node -> connect(node, Hello.Purpose.REPLICATION),
+        this.replicas = new ReplicaManager(self, images, node -> connect(node, Hello.Purpose.REPLICATION),
                 () -> metadata.settings().number("log.scrub.bytes.per.second"));
         controllerToNotify = controller;
         controller.onLeaderChange(isQuorumLeader);
@@ -295,7 +295,7 @@ final class ClusterNode implements AutoCloseable {
 
     /** Replicates the partitions that this node leads to a follower. */
     void replicateTo(Hello follower, PeerStream stream) throws IOException {
-        replicas.feed(follower, stream);
+        replicas.replicateTo(follower, stream);
     }
 
     /**

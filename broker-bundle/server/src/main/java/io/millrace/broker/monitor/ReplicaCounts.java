@@ -3,7 +3,7 @@ package io.millrace.broker.monitor;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metadata.TopicImage;
-import io.millrace.broker.replica.Assigned;
+import io.millrace.broker.replica.PartitionAssignment;
 
 /**
  * Partition counts derived from the cluster image. Only a partition's leader counts its missing replicas, so that the
@@ -24,7 +24,7 @@ record ReplicaCounts(int partitions, int leaderless, int notPreferred, int led, 
         int[] counts = new int[8];
         for (TopicImage topic : image.topics()) {
             for (int index = 0; index < topic.partitions(); index++) {
-                Assigned assigned = Assigned.of(image, topic, index);
+                PartitionAssignment assigned = PartitionAssignment.of(image, topic, index);
                 PartitionState state = assigned.state();
                 counts[0]++;
                 counts[1] += toInt(!state.hasLeader());

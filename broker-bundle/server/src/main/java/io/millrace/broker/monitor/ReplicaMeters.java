@@ -10,7 +10,7 @@ import io.millrace.broker.metadata.ClusterNodes;
 import io.millrace.broker.metadata.NodeImage;
 import io.millrace.broker.metadata.PartitionState;
 import io.millrace.broker.metrics.KafkaName;
-import io.millrace.broker.replica.Assigned;
+import io.millrace.broker.replica.PartitionAssignment;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
 /** Replica and leadership metrics, under the names of Kafka's ReplicaManager, KafkaController and Partition. */
 final class ReplicaMeters {
 
-    private static final Map<Meter, ToDoubleFunction<Assigned>> LEADER_GAUGES = new LinkedHashMap<>();
+    private static final Map<Meter, ToDoubleFunction<PartitionAssignment>> LEADER_GAUGES = new LinkedHashMap<>();
 
     static {
         leaderGauge("UnderReplicated", "1 on the leader if a replica is not in the ISR.", assigned -> ReplicaCounts.isUnderReplicated(assigned.state()) ? 1 : 0);
@@ -42,7 +42,7 @@ final class ReplicaMeters {
         this.controller = controller;
     }
 
-    private static void leaderGauge(String name, String help, ToDoubleFunction<Assigned> value) {
+    private static void leaderGauge(String name, String help, ToDoubleFunction<PartitionAssignment> value) {
         LEADER_GAUGES.put(KafkaName.gauge("cluster", "Partition", name, help).as("kafka.cluster:type=Partition,name=" + name + ",topic={topic},partition={partition}"), value);
     }
 
@@ -74,10 +74,10 @@ final class ReplicaMeters {
     }
 
     /** Empty if another node leads the partition or its disk has failed. */
-    private Optional<Assigned> assignmentIfLeader(PartitionLog log) {
+    private Optional<PartitionAssignment> assignmentIfLeader(PartitionLog log) {
         ClusterImage image = metadata.image();
         return image.topic(log.topicId()).filter(topic -> log.isOnline() && log.topicPartition().partition() < topic.partitions())
-                .map(topic -> Assigned.of(image, topic, log.topicPartition().partition())).filter(assigned -> leads(assigned.state()));
+                .map(topic -> PartitionAssignment.of(image, topic, log.topicPartition().partition())).filter(assigned -> leads(assigned.state()));
     }
 
     private boolean leads(PartitionState state) {

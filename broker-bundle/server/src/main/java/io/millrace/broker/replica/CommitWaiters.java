@@ -10,13 +10,13 @@ import org.apache.kafka.common.protocol.Errors;
 /** Callbacks that wait, within one leader epoch, for the replicas to reach an offset. */
 final class CommitWaiters {
 
-    private record Waiter(long offset, Consumer<Errors> then) {
+    private record Waiter(long offset, Consumer<Errors> callback) {
     }
 
     private final PriorityQueue<Waiter> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiter::offset));
 
-    void add(long offset, Consumer<Errors> then) {
-        waiting.add(new Waiter(offset, then));
+    void add(long offset, Consumer<Errors> callback) {
+        waiting.add(new Waiter(offset, callback));
     }
 
     boolean isEmpty() {
@@ -24,22 +24,22 @@ final class CommitWaiters {
     }
 
     /** Removes and returns the callbacks that wait for at most that offset. */
-    List<Runnable> upTo(long committed) {
+    List<Runnable> completeUpTo(long committed) {
         if (waiting.isEmpty() || waiting.peek().offset > committed) {
             return List.of();
         }
-        List<Runnable> told = new ArrayList<>();
+        List<Runnable> callbacks = new ArrayList<>();
         while (!waiting.isEmpty() && waiting.peek().offset <= committed) {
             Waiter waiter = waiting.remove();
-            told.add(() -> waiter.then.accept(Errors.NONE));
+            callbacks.add(() -> waiter.callback.accept(Errors.NONE));
         }
-        return told;
+        return callbacks;
     }
 
     /** Removes and returns all callbacks, failing them. The next leader may or may not keep their records. */
-    List<Runnable> all(Errors error) {
-        List<Runnable> told = waiting.stream().<Runnable>map(waiter -> () -> waiter.then.accept(error)).toList();
+    List<Runnable> failAll(Errors error) {
+        List<Runnable> callbacks = waiting.stream().<Runnable>map(waiter -> () -> waiter.callback.accept(error)).toList();
         waiting.clear();
-        return told;
+        return callbacks;
     }
 }

@@ -18,8 +18,8 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
      */
     record Goal(long at, long appended, long awaited) {
 
-        boolean isReached(long appendedThere, long journaledThere) {
-            return appendedThere >= appended && journaledThere >= awaited;
+        boolean isReached(long followerAppended, long followerJournaled) {
+            return followerAppended >= appended && followerJournaled >= awaited;
         }
     }
 
@@ -47,7 +47,7 @@ record FollowerProgress(long nodeEpoch, long appended, long journaled, long caug
     }
 
     /** Whether the follower has all of the leader's records, or had them within the lag limit. */
-    boolean isCaughtUp(Goal now, long lagLimit) {
-        return now.isReached(appended, journaled) || now.at - caughtUpAt <= lagLimit;
+    boolean isCaughtUp(Goal now, long maxLagMs) {
+        return now.isReached(appended, journaled) || now.at - caughtUpAt <= maxLagMs;
     }
 }

@@ -11,7 +11,7 @@ public final class FollowerState {
 
     private final int leaderEpoch;
     private long highWatermark;
-    private boolean equal;
+    private boolean matchesLeader;
 
     /** @param highWatermark the last high watermark that this node knew */
     public FollowerState(int leaderEpoch, long highWatermark) {
@@ -29,7 +29,7 @@ public final class FollowerState {
      * log is a prefix of its own: after a power loss, even records that were read may have been replaced.
      */
     public OptionalLong readable() {
-        return equal ? OptionalLong.of(highWatermark) : OptionalLong.empty();
+        return matchesLeader ? OptionalLong.of(highWatermark) : OptionalLong.empty();
     }
 
     public FetchPosition position(ReplicaLog log) {
@@ -39,40 +39,40 @@ public final class FollowerState {
     /**
      * Decides what to do with the log for a result from the leader.
      *
-     * @param asked the position that the result is for
+     * @param requested the position that the result is for
      * @param log the log in its current state
      */
-    public FollowerStep answered(FetchPosition asked, FetchAnswer answer, ReplicaLog log) {
-        if (!asked.equals(position(log))) {
+    public FollowerStep onFetchResult(FetchPosition requested, FetchResult result, ReplicaLog log) {
+        if (!requested.equals(position(log))) {
             return new FollowerStep.Ignore();
         }
-        if (answer.diverging() != null) {
-            return new FollowerStep.Cut(common(answer.diverging(), log));
+        if (result.diverging() != null) {
+            return new FollowerStep.Truncate(truncationOffset(result.diverging(), log));
         }
-        if (log.endOffset() < answer.startOffset()) {
-            return new FollowerStep.BeginAt(answer.startOffset());
+        if (log.endOffset() < result.startOffset()) {
+            return new FollowerStep.RestartAt(result.startOffset());
         }
-        return new FollowerStep.Append(answer.startOffset(), answer.awaited() > log.journaledEnd());
+        return new FollowerStep.Append(result.startOffset(), result.awaited() > log.journaledEnd());
     }
 
     /**
      * Must be called when a step is done.
      *
-     * @param answer the result that led to the step
+     * @param result the result that led to the step
      */
-    public void done(FetchAnswer answer, ReplicaLog log) {
+    public void onStepDone(FetchResult result, ReplicaLog log) {
         // After one truncation the logs may still diverge earlier. Only a result without a diverging epoch confirms a
         // match.
-        equal |= answer.diverging() == null;
-        highWatermark = Math.min(equal ? Math.max(highWatermark, answer.highWatermark()) : highWatermark, log.endOffset());
+        matchesLeader |= result.diverging() == null;
+        highWatermark = Math.min(matchesLeader ? Math.max(highWatermark, result.highWatermark()) : highWatermark, log.endOffset());
     }
 
     /**
      * Returns the offset to truncate to, which may be below the log start offset. If this log lacks the leader's epoch,
      * the next result goes further back, until both logs have the epoch.
      */
-    private static long common(EpochEnd leaders, ReplicaLog log) {
-        EpochEnd own = log.endOfEpoch(leaders.epoch());
-        return Math.min(own.epoch() < 0 ? log.endOffset() : own.offset(), leaders.offset());
+    private static long truncationOffset(EpochEnd leaderEnd, ReplicaLog log) {
+        EpochEnd localEnd = log.endOfEpoch(leaderEnd.epoch());
+        return Math.min(localEnd.epoch() < 0 ? log.endOffset() : localEnd.offset(), leaderEnd.offset());
     }
 }

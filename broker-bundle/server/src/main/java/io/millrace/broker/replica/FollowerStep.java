@@ -19,10 +19,10 @@ public sealed interface FollowerStep {
      * Truncate the log to that offset, and drop leader epochs that start at or after it, even empty ones. Then fetch
      * again.
      */
-    record Cut(long offset) implements FollowerStep {
+    record Truncate(long offset) implements FollowerStep {
     }
 
     /** Truncate the log fully and restart it at that offset. No replica has the records in between. */
-    record BeginAt(long offset) implements FollowerStep {
+    record RestartAt(long offset) implements FollowerStep {
     }
 }

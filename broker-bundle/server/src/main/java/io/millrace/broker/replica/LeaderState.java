@@ -26,53 +26,53 @@ import org.apache.kafka.common.protocol.Errors;
 public final class LeaderState {
 
     private final int self;
-    private final long lagLimit;
-    private final long epochStart;
+    private final long maxLagMs;
+    private final long epochStartOffset;
     private final Map<Integer, FollowerProgress> followers = new HashMap<>();
     /**
      * Fetches from nodes that are not replicas yet. They may learn of their assignment first, and report only once if
      * nothing is written.
      */
-    private final Map<Integer, FollowerFetch> early = new HashMap<>();
+    private final Map<Integer, FollowerFetch> earlyFetches = new HashMap<>();
     private final CommitWaiters waiters = new CommitWaiters();
     /** The followers' log start offsets, and the DeleteRecords requests that wait for them to advance. */
-    private final Map<Integer, Long> starts = new HashMap<>();
+    private final Map<Integer, Long> logStartOffsets = new HashMap<>();
     private final CommitWaiters deletions = new CommitWaiters();
     /**
      * All replicas that were proposed for the ISR in the current partition epoch (Kafka's maximal ISR). Any of the
      * proposals may have been committed, even one that was rejected before.
      */
-    private final Set<Integer> wished = new HashSet<>();
-    private Assigned assigned;
+    private final Set<Integer> proposedIsr = new HashSet<>();
+    private PartitionAssignment assigned;
     private long appended;
     private long journaled;
     private long awaited;
     private long committed;
     private long highWatermark;
-    private boolean asking;
+    private boolean isrChangeInFlight;
     private boolean ended;
 
     /**
      * @param appended the log end offset
      * @param journaled the offset up to which the log is on stable storage
      * @param highWatermark the last high watermark that this node knew; never above the true one
-     * @param lagLimit {@code replica.lag.time.max.ms}
+     * @param maxLagMs {@code replica.lag.time.max.ms}
      */
-    public LeaderState(int self, Assigned assigned, long appended, long journaled, long highWatermark, long lagLimit, long now) {
+    public LeaderState(int self, PartitionAssignment assigned, long appended, long journaled, long highWatermark, long maxLagMs, long now) {
         this.self = self;
         this.assigned = assigned;
-        this.lagLimit = lagLimit;
+        this.maxLagMs = maxLagMs;
         this.appended = appended;
         this.journaled = journaled;
-        this.epochStart = appended;
+        this.epochStartOffset = appended;
         // A producer may have been waiting for any of these records, and may retry.
         this.awaited = appended;
         this.highWatermark = Math.min(highWatermark, appended);
         for (int replica : assigned.state().replicas()) {
             long nodeEpoch = assigned.nodes().node(replica).map(NodeImage::epoch).orElse(-1L);
-            followers.put(replica, FollowerProgress.unknown(nodeEpoch, assigned.state().isr().contains(replica), here(now)));
+            followers.put(replica, FollowerProgress.unknown(nodeEpoch, assigned.state().isr().contains(replica), leaderPosition(now)));
         }
-        advance(now);
+        advanceHighWatermark(now);
     }
 
     public int leaderEpoch() {
@@ -89,54 +89,54 @@ public final class LeaderState {
     }
 
     /** Applies a metadata change within the same leader epoch. */
-    public void follow(Assigned next, long now) {
+    public void update(PartitionAssignment next, long now) {
         if (next.state().partitionEpoch() > assigned.state().partitionEpoch()) {
-            wished.clear();
-            asking = false;
+            proposedIsr.clear();
+            isrChangeInFlight = false;
         }
         assigned = next;
         for (int replica : next.state().replicas()) {
             followers.computeIfAbsent(replica, _ -> {
-                FollowerProgress unknown = FollowerProgress.unknown(-1, false, here(now));
-                FollowerFetch known = early.remove(replica);
-                return known == null ? unknown : unknown.with(known, here(now));
+                FollowerProgress unknown = FollowerProgress.unknown(-1, false, leaderPosition(now));
+                FollowerFetch earlyFetch = earlyFetches.remove(replica);
+                return earlyFetch == null ? unknown : unknown.with(earlyFetch, leaderPosition(now));
             });
         }
         followers.keySet().retainAll(next.state().replicas());
-        advance(now);
+        advanceHighWatermark(now);
     }
 
     /**
      * Records an append on the leader.
      *
      * @param end the new log end offset
-     * @param isWaited whether the producer waits for the commit; consumers then do not see the records before it
+     * @param isAwaited whether the producer waits for the commit; consumers then do not see the records before it
      */
-    public void appended(long end, boolean isWaited, long now) {
+    public void appended(long end, boolean isAwaited, long now) {
         appended = end;
-        if (isWaited) {
+        if (isAwaited) {
             awaited = end;
         }
-        advance(now);
+        advanceHighWatermark(now);
     }
 
     /** Records that the leader has everything before that offset on stable storage. */
     public void journaled(long end, long now) {
         journaled = Math.max(journaled, end);
-        advance(now);
+        advanceHighWatermark(now);
     }
 
     /** Records a follower's progress. */
     public void fetched(FollowerFetch fetch, long now) {
-        if (followers.computeIfPresent(fetch.replica(), (_, progress) -> progress.with(fetch, here(now))) == null) {
-            early.put(fetch.replica(), fetch);
+        if (followers.computeIfPresent(fetch.replica(), (_, progress) -> progress.with(fetch, leaderPosition(now))) == null) {
+            earlyFetches.put(fetch.replica(), fetch);
         }
-        advance(now);
+        advanceHighWatermark(now);
     }
 
     /** Records a follower's log start offset. */
-    public void starts(int replica, long offset) {
-        starts.put(replica, offset);
+    public void updateLogStartOffset(int replica, long offset) {
+        logStartOffsets.put(replica, offset);
     }
 
     /** Returns the offset up to which all required replicas have the records on stable storage. */
@@ -154,7 +154,7 @@ public final class LeaderState {
      * have exposed (KIP-207).
      */
     public OptionalLong latestOffset() {
-        return highWatermark >= epochStart ? OptionalLong.of(highWatermark) : OptionalLong.empty();
+        return highWatermark >= epochStartOffset ? OptionalLong.of(highWatermark) : OptionalLong.empty();
     }
 
     /** Returns the offset up to which followers must write to stable storage at once, because a producer waits. */
@@ -166,30 +166,30 @@ public final class LeaderState {
      * Registers a callback for when everything before the offset is committed. If leadership ends first, it gets an
      * error, and the records may or may not survive. {@link #due} returns the callback when it is ready.
      */
-    public void await(long offset, Consumer<Errors> then) {
-        waiters.add(offset, then);
+    public void await(long offset, Consumer<Errors> callback) {
+        waiters.add(offset, callback);
     }
 
     /**
      * Like {@link #await}, for when no follower that could become leader has records before the offset. They would
      * reappear.
      */
-    public void awaitDeleted(long offset, Consumer<Errors> then) {
-        deletions.add(offset, then);
+    public void awaitDeleted(long offset, Consumer<Errors> callback) {
+        deletions.add(offset, callback);
     }
 
     /** Removes and returns the callbacks that are ready. The caller runs them where they may take time. */
     public List<Runnable> due() {
-        List<Runnable> due = ended ? waiters.all(Errors.NOT_LEADER_OR_FOLLOWER) : waiters.upTo(committed);
+        List<Runnable> due = ended ? waiters.failAll(Errors.NOT_LEADER_OR_FOLLOWER) : waiters.completeUpTo(committed);
         if (deletions.isEmpty()) {
             return due;
         }
-        return Stream.concat(due.stream(), (ended ? deletions.all(Errors.NOT_LEADER_OR_FOLLOWER) : deletions.upTo(lowWatermark())).stream()).toList();
+        return Stream.concat(due.stream(), (ended ? deletions.failAll(Errors.NOT_LEADER_OR_FOLLOWER) : deletions.completeUpTo(lowWatermark())).stream()).toList();
     }
 
     private long lowWatermark() {
-        return followers.keySet().stream().filter(replica -> replica != self && (isInSync(replica) || wished.contains(replica)))
-                .mapToLong(replica -> starts.getOrDefault(replica, 0L)).min().orElse(Long.MAX_VALUE);
+        return followers.keySet().stream().filter(replica -> replica != self && (isInSync(replica) || proposedIsr.contains(replica)))
+                .mapToLong(replica -> logStartOffsets.getOrDefault(replica, 0L)).min().orElse(Long.MAX_VALUE);
     }
 
     /** Ends leadership, because of a new leader epoch or a lost lease. {@link #due} then fails all callbacks. */
@@ -199,36 +199,36 @@ public final class LeaderState {
 
     /**
      * Returns the ISR change to request from the controller, if one is needed: an ISR shrink for followers that lag, an
-     * ISR expansion for those that have caught up. {@link #answered} must follow, with any error if there is no
+     * ISR expansion for those that have caught up. {@link #onIsrChangeResponse} must follow, with any error if there is no
      * response.
      */
-    public Optional<IsrChangeRequest> wish(long now) {
-        if (asking || ended) {
+    public Optional<IsrChangeRequest> proposeIsrChange(long now) {
+        if (isrChangeInFlight || ended) {
             return Optional.empty();
         }
         Map<Integer, Long> members = new HashMap<>();
         for (int replica : assigned.state().replicas()) {
             FollowerProgress progress = followers.get(replica);
-            if (replica == self || (isInSync(replica) ? progress.isCaughtUp(here(now), lagLimit) : mayJoin(replica, progress))) {
+            if (replica == self || (isInSync(replica) ? progress.isCaughtUp(leaderPosition(now), maxLagMs) : mayJoinIsr(replica, progress))) {
                 members.put(replica, assigned.nodes().node(replica).map(NodeImage::epoch).orElse(-1L));
             }
         }
-        if (members.keySet().equals(Set.copyOf(assigned.state().isr())) && members.keySet().containsAll(wished)) {
+        if (members.keySet().equals(Set.copyOf(assigned.state().isr())) && members.keySet().containsAll(proposedIsr)) {
             return Optional.empty();
         }
-        asking = true;
-        wished.addAll(members.keySet());
+        isrChangeInFlight = true;
+        proposedIsr.addAll(members.keySet());
         PartitionState state = assigned.state();
         return Optional.of(new IsrChangeRequest(assigned.topic(), assigned.index(), self, members.get(self), state.leaderEpoch(), state.partitionEpoch(), members));
     }
 
     /** Handles the controller's response to an ISR change. The change takes effect only when the image has it. */
-    public void answered(IsrChangeRequest wish, Errors error) {
-        boolean isCurrent = wish.partitionEpoch() == assigned.state().partitionEpoch();
+    public void onIsrChangeResponse(IsrChangeRequest request, Errors error) {
+        boolean isCurrent = request.partitionEpoch() == assigned.state().partitionEpoch();
         // These results mean that a newer partition state will arrive.
-        boolean isOver = error == Errors.NONE || error == Errors.INVALID_UPDATE_VERSION || error == Errors.FENCED_LEADER_EPOCH;
-        if (isCurrent && !isOver) {
-            asking = false;
+        boolean isSuperseded = error == Errors.NONE || error == Errors.INVALID_UPDATE_VERSION || error == Errors.FENCED_LEADER_EPOCH;
+        if (isCurrent && !isSuperseded) {
+            isrChangeInFlight = false;
         }
     }
 
@@ -240,37 +240,37 @@ public final class LeaderState {
      * A follower joins the ISR only with all records that were committed or read. That includes those of previous
      * leaders, whose last high watermark this leader may not know.
      */
-    private boolean mayJoin(int replica, FollowerProgress progress) {
-        return assigned.nodes().isLive(replica, progress.nodeEpoch()) && progress.appended() >= Math.max(highWatermark, epochStart)
-                && progress.journaled() >= Math.max(committed, epochStart);
+    private boolean mayJoinIsr(int replica, FollowerProgress progress) {
+        return assigned.nodes().isLive(replica, progress.nodeEpoch()) && progress.appended() >= Math.max(highWatermark, epochStartOffset)
+                && progress.journaled() >= Math.max(committed, epochStartOffset);
     }
 
-    private Goal here(long now) {
+    private Goal leaderPosition(long now) {
         return new Goal(now, appended, awaited);
     }
 
-    private void advance(long now) {
+    private void advanceHighWatermark(long now) {
         if (!assigned.hasEnoughInSync()) {
             // The replicas that left the ISR last are eligible leaders only because nothing is committed without them.
             return;
         }
-        long everywhere = appended;
+        long replicated = appended;
         long stable = journaled;
         for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
-            if (follower.getKey() != self && counts(follower.getKey(), follower.getValue(), now)) {
-                everywhere = Math.min(everywhere, follower.getValue().appended());
+            if (follower.getKey() != self && countsForHighWatermark(follower.getKey(), follower.getValue(), now)) {
+                replicated = Math.min(replicated, follower.getValue().appended());
                 stable = Math.min(stable, follower.getValue().journaled());
             }
         }
         committed = Math.max(committed, stable);
-        highWatermark = Math.max(highWatermark, stable >= awaited ? everywhere : stable);
+        highWatermark = Math.max(highWatermark, stable >= awaited ? replicated : stable);
     }
 
     /**
      * A follower that is about to join the ISR also counts. Otherwise it would never catch up with the others' commits.
      */
-    private boolean counts(int replica, FollowerProgress progress, long now) {
-        return isInSync(replica) || wished.contains(replica)
-                || assigned.nodes().isLive(replica, progress.nodeEpoch()) && progress.isCaughtUp(here(now), lagLimit);
+    private boolean countsForHighWatermark(int replica, FollowerProgress progress, long now) {
+        return isInSync(replica) || proposedIsr.contains(replica)
+                || assigned.nodes().isLive(replica, progress.nodeEpoch()) && progress.isCaughtUp(leaderPosition(now), maxLagMs);
     }
 }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes this node's damaged replicas out of the ISR. That starts a new leader epoch, in which {@link Replicas} truncates
+ * Takes this node's damaged replicas out of the ISR. That starts a new leader epoch, in which {@link ReplicaManager} truncates
  * the log to before the damage and follows the leader from there.
  */
 final class ReplicaRepair implements AutoCloseable {
@@ -32,7 +32,7 @@ final class ReplicaRepair implements AutoCloseable {
     private final Collection<PartitionLog> logs;
     private final Semaphore signal = new Semaphore(0);
     /** When each damaged log last left the ISR. Confined to the repair thread. */
-    private final Map<PartitionLog, Long> withdrawn = new HashMap<>();
+    private final Map<PartitionLog, Long> leftIsrAt = new HashMap<>();
 
     private volatile boolean closed;
 
@@ -41,7 +41,7 @@ final class ReplicaRepair implements AutoCloseable {
         this.self = self;
         this.images = images;
         this.logs = logs;
-        Thread.ofVirtual().name("replica repair").start(this::work);
+        Thread.ofVirtual().name("replica repair").start(this::run);
     }
 
     /** Signals that a log is damaged. Does not block. */
@@ -49,12 +49,12 @@ final class ReplicaRepair implements AutoCloseable {
         signal.release();
     }
 
-    private void work() {
+    private void run() {
         try {
             while (!closed) {
                 List<PartitionLog> damaged = logs.stream().filter(ReplicaRepair::isDamaged).toList();
-                withdrawn.keySet().retainAll(damaged);
-                damaged.forEach(this::withdraw);
+                leftIsrAt.keySet().retainAll(damaged);
+                damaged.forEach(this::leaveIsr);
                 if (damaged.isEmpty()) {
                     signal.acquire();
                 } else {
@@ -71,8 +71,8 @@ final class ReplicaRepair implements AutoCloseable {
         return log.isOnline() && log.replica().damagedFrom().isPresent();
     }
 
-    private void withdraw(PartitionLog log) {
-        Long last = withdrawn.get(log);
+    private void leaveIsr(PartitionLog log) {
+        Long last = leftIsrAt.get(log);
         if (last != null && System.nanoTime() - last < REPEAT_NANOS) {
             return;
         }
@@ -83,7 +83,7 @@ final class ReplicaRepair implements AutoCloseable {
         try {
             if (!records.isEmpty()) {
                 images.commit(image, records);
-                withdrawn.put(log, System.nanoTime());
+                leftIsrAt.put(log, System.nanoTime());
             }
         } catch (ImageChangedException | KafkaException e) {
             LOG.debug("{}: cannot leave the ISR now, will retry: {}", log.topicPartition(), e.toString());

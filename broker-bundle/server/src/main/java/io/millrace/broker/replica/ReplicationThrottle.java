@@ -45,30 +45,30 @@ final class ReplicationThrottle {
     }
 
     /** @return how many milliseconds the follower must wait for more of the partition; 0 if it is not throttled */
-    synchronized long waits(PartitionId partition, int follower, long now) {
+    synchronized long delayMs(PartitionId partition, int follower, long now) {
         return Math.max(bucket(partition, Side.LEADER, self, self, follower, now).map(bucket -> bucket.debtMillis(now)).orElse(0L),
                 bucket(partition, Side.FOLLOWER, follower, follower, follower, now).map(bucket -> bucket.debtMillis(now)).orElse(0L));
     }
 
-    synchronized void sent(PartitionId partition, int follower, int bytes, long now) {
+    synchronized void recordSent(PartitionId partition, int follower, int bytes, long now) {
         bucket(partition, Side.LEADER, self, self, follower, now).ifPresent(bucket -> bucket.take(bytes, now));
         bucket(partition, Side.FOLLOWER, follower, follower, follower, now).ifPresent(bucket -> bucket.take(bytes, now));
     }
 
     /** @param listed the replica that must be in the topic's throttled list */
     private Optional<TokenBucket> bucket(PartitionId partition, Side side, int node, int listed, int follower, long now) {
-        ClusterImage known = image.get();
-        TopicImage topic = known.topic(partition.topic()).orElse(null);
+        ClusterImage current = image.get();
+        TopicImage topic = current.topic(partition.topic()).orElse(null);
         String replicas = topic == null ? null : topic.config().get(side.replicas);
-        if (replicas == null || !isListed(replicas, partition.index() + ":" + listed) || known.partition(topic, partition.index()).isr().contains(follower)) {
+        if (replicas == null || !isListed(replicas, partition.index() + ":" + listed) || current.partition(topic, partition.index()).isr().contains(follower)) {
             return Optional.empty();
         }
-        String rate = known.resources().of(ConfigResource.Type.BROKER, Integer.toString(node)).get(side.rate);
+        String rate = current.resources().of(ConfigResource.Type.BROKER, Integer.toString(node)).get(side.rate);
         if (rate == null) {
-            rate = known.resources().of(ConfigResource.Type.BROKER, "").get(side.rate);
+            rate = current.resources().of(ConfigResource.Type.BROKER, "").get(side.rate);
         }
         if (rate == null) {
-            rate = StaticThrottleRates.of(known, node, side.rate);
+            rate = StaticThrottleRates.of(current, node, side.rate);
         }
         if (rate == null) {
             return Optional.empty();
@@ -80,8 +80,8 @@ final class ReplicationThrottle {
     }
 
     private static boolean isListed(String replicas, String replica) {
-        for (String one : replicas.split(",")) {
-            if (one.strip().equals(ALL) || one.strip().equals(replica)) {
+        for (String entry : replicas.split(",")) {
+            if (entry.strip().equals(ALL) || entry.strip().equals(replica)) {
                 return true;
             }
         }

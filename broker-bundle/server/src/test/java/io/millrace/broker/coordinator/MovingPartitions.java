@@ -22,13 +22,13 @@ import org.apache.kafka.common.Uuid;
  */
 public final class MovingPartitions implements Partitions {
 
-    private final OwnPartitions own;
+    private final LocalLeaderPartitions local;
     private final Map<TopicPartition, Optional<LedPartition>> moved = new ConcurrentHashMap<>();
     private final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean leased = true;
 
     public MovingPartitions(LogStore store) {
-        this.own = new OwnPartitions(store, true);
+        this.local = new LocalLeaderPartitions(store, true);
     }
 
     public void lease(boolean valid) {
@@ -56,7 +56,7 @@ public final class MovingPartitions implements Partitions {
 
     @Override
     public Optional<LedPartition> leader(TopicPartition partition) {
-        return moved.getOrDefault(partition, own.leader(partition));
+        return moved.getOrDefault(partition, local.leader(partition));
     }
 
     @Override
@@ -67,36 +67,36 @@ public final class MovingPartitions implements Partitions {
     @Override
     public void tell(LeadershipListener listener) {
         listeners.add(listener);
-        own.tell(listener);
+        local.tell(listener);
     }
 
     @Override
     public boolean hasSuccessors() {
-        return own.hasSuccessors();
+        return local.hasSuccessors();
     }
 
     @Override
     public Collection<PartitionLog> logs() {
-        return own.logs();
+        return local.logs();
     }
 
     @Override
     public int ensureInternal(String topic, int partitions, Map<String, String> config) {
-        return own.ensureInternal(topic, partitions, config);
+        return local.ensureInternal(topic, partitions, config);
     }
 
     @Override
     public Optional<Uuid> topicId(String topic) {
-        return own.topicId(topic);
+        return local.topicId(topic);
     }
 
     @Override
     public OptionalLong takeProducerIds(int count) {
-        return own.takeProducerIds(count);
+        return local.takeProducerIds(count);
     }
 
     @Override
     public void onTopicDeleted(Consumer<String> listener) {
-        own.onTopicDeleted(listener);
+        local.onTopicDeleted(listener);
     }
 }

@@ -61,7 +61,7 @@ class ShardsTest {
             file.write('?');
         }
         open();
-        Shards<Words> shards = Shards.load(TOPIC, PARTITIONS, new OwnPartitions(store, false), Clock.systemUTC(), clockwork, Words::new);
+        Shards<Words> shards = Shards.load(TOPIC, PARTITIONS, new LocalLeaderPartitions(store, false), Clock.systemUTC(), clockwork, Words::new);
         assertThat(words(shards, 0)).isEqualTo(Map.of("key", "word 0"));
         assertThat(words(shards, 2)).isEqualTo(Map.of("key", "word 2"));
         assertThatThrownBy(() -> words(shards, 1)).isInstanceOf(CoordinatorNotAvailableException.class)
@@ -71,7 +71,7 @@ class ShardsTest {
     @Test
     void whoWaitsForAnswersIsToldWhateverKeepsThemFromBeingLoaded() throws Exception {
         open();
-        Shards<Words> shards = Shards.load(TOPIC, PARTITIONS, new OwnPartitions(store, false), Clock.systemUTC(), clockwork, () -> {
+        Shards<Words> shards = Shards.load(TOPIC, PARTITIONS, new LocalLeaderPartitions(store, false), Clock.systemUTC(), clockwork, () -> {
             throw new StackOverflowError();
         });
         CompletableFuture<List<Shard<Words>>> all = CompletableFuture.supplyAsync(shards::all);
@@ -83,7 +83,7 @@ class ShardsTest {
         CountDownLatch tried = new CountDownLatch(2);
         open();
         clockwork.start();
-        Shards.load(TOPIC, 1, new OwnPartitions(store, false), Clock.systemUTC(), clockwork, () -> new Words() {
+        Shards.load(TOPIC, 1, new LocalLeaderPartitions(store, false), Clock.systemUTC(), clockwork, () -> new Words() {
             @Override
             public long nextDeadline() {
                 return tried.getCount() > 0 ? 0 : NEVER;
@@ -106,7 +106,7 @@ class ShardsTest {
 
     private void write() throws InterruptedException {
         try (LogStore first = open()) {
-            new OwnPartitions(store, false).ensureInternal(TOPIC, PARTITIONS, Map.of());
+            new LocalLeaderPartitions(store, false).ensureInternal(TOPIC, PARTITIONS, Map.of());
             for (LedPartition led : logs().map(log -> new LedPartition(log, 0)).toList()) {
                 String word = "word " + led.log().topicPartition().partition();
                 led.log().append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("key".getBytes(StandardCharsets.UTF_8),

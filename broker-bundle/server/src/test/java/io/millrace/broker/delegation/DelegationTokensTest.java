@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 class DelegationTokensTest {
 
     private static final KafkaPrincipal ANN = new KafkaPrincipal("User", "ann");
-    private static final long LONGEST = 1_000;
-    private static final long UNTIL_RENEWAL = 100;
+    private static final long MAX_LIFETIME_MS = 1_000;
+    private static final long EXPIRY_TIME_MS = 100;
 
-    private final DelegationTokens tokens = new DelegationTokens("key", LONGEST, UNTIL_RENEWAL);
+    private final DelegationTokens tokens = new DelegationTokens("key", MAX_LIFETIME_MS, EXPIRY_TIME_MS);
     private ClusterImage image = ClusterImage.EMPTY;
 
     private DelegationToken put(DelegationToken token, long now) {
@@ -36,27 +36,27 @@ class DelegationTokensTest {
      * removed.
      */
     @Test
-    void noTokenOutlivesWhatIsAllowed() {
+    void noTokenOutlivesTheMaximumLifetime() {
         long seed = Seed.get();
         Random random = new Random(seed);
         for (int i = 0; i < 300; i++) {
             image = ClusterImage.EMPTY;
             long now = random.nextInt(1_000_000);
-            long began = now;
+            long start = now;
             DelegationToken token = put(tokens.create(image, "t" + i, ANN, ANN, List.of(), period(random), now), now);
             for (int step = 0; step < 20 && !token.isExpired(now); step++) {
-                long asked = period(random);
+                long requested = period(random);
                 boolean renews = random.nextBoolean();
-                byte[] secret = tokens.hmac(token.id());
-                token = put(renews ? tokens.renew(image, secret, ANN, asked, now) : tokens.expire(image, secret, ANN, Math.max(0, asked), now), now);
-                assertThat(token.expiresAt()).as("seed %d", seed).isBetween(now, began + LONGEST);
+                byte[] hmac = tokens.hmac(token.id());
+                token = put(renews ? tokens.renew(image, hmac, ANN, requested, now) : tokens.expire(image, hmac, ANN, Math.max(0, requested), now), now);
+                assertThat(token.expiresAt()).as("seed %d", seed).isBetween(now, start + MAX_LIFETIME_MS);
                 assertThat(tokens.valid(image, token.id(), now)).as("seed %d", seed).contains(token);
                 now += random.nextInt(150);
             }
-            long after = Math.max(now, began + LONGEST + 1);
+            long after = Math.max(now, start + MAX_LIFETIME_MS + 1);
             assertThat(tokens.valid(image, token.id(), after)).as("seed %d", seed).isEmpty();
-            String gone = token.id();
-            assertThatThrownBy(() -> tokens.renew(image, tokens.hmac(gone), ANN, 1, after)).isInstanceOf(DelegationTokenExpiredException.class);
+            String expiredId = token.id();
+            assertThatThrownBy(() -> tokens.renew(image, tokens.hmac(expiredId), ANN, 1, after)).isInstanceOf(DelegationTokenExpiredException.class);
             put(tokens.create(image, "next", ANN, ANN, List.of(), 0, after), after);
             assertThat(image.values().of(DelegationToken.KIND)).as("seed %d", seed).containsOnlyKeys("next");
         }
@@ -77,19 +77,19 @@ class DelegationTokensTest {
     }
 
     @Test
-    void nobodyFillsTheMemoryWithTokens() {
+    void tokensPerRequesterAreLimited() {
         for (int i = 0; i < DelegationTokens.MAX_PER_REQUESTER; i++) {
             put(tokens.create(image, "t" + i, ANN, ANN, List.of(), 0, 0), 0);
         }
         assertThatThrownBy(() -> tokens.create(image, "more", ANN, ANN, List.of(), 0, 0)).isInstanceOf(PolicyViolationException.class);
-        assertThat(tokens.create(image, "later", ANN, ANN, List.of(), 0, UNTIL_RENEWAL + 1)).isNotNull();
+        assertThat(tokens.create(image, "later", ANN, ANN, List.of(), 0, EXPIRY_TIME_MS + 1)).isNotNull();
     }
 
     @Test
-    void withoutAKeyThereAreNone() {
-        DelegationTokens none = new DelegationTokens("", LONGEST, UNTIL_RENEWAL);
+    void tokensAreDisabledWithoutASecretKey() {
+        DelegationTokens disabled = new DelegationTokens("", MAX_LIFETIME_MS, EXPIRY_TIME_MS);
         put(tokens.create(image, "t", ANN, ANN, List.of(), 0, 0), 0);
-        assertThat(none.valid(image, "t", 0)).isEmpty();
-        assertThatThrownBy(() -> none.create(image, "more", ANN, ANN, List.of(), 0, 0)).isInstanceOf(DelegationTokenDisabledException.class);
+        assertThat(disabled.valid(image, "t", 0)).isEmpty();
+        assertThatThrownBy(() -> disabled.create(image, "more", ANN, ANN, List.of(), 0, 0)).isInstanceOf(DelegationTokenDisabledException.class);
     }
 }

@@ -17,7 +17,7 @@ class ReplicaCountsTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
     @Test
-    void aLeaderCountsWhatItsPartitionsMiss() {
+    void aLeaderCountsItsUnderReplicatedPartitions() {
         ClusterImage image = image(List.of(
                 state(ALL, List.of(), ALL, 1),
                 state(ALL, List.of(), List.of(1, 2), 1),

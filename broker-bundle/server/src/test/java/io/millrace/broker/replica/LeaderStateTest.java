@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 class LeaderStateTest {
 
     private static final Uuid TOPIC = new Uuid(1, 1);
-    private static final long LAG_LIMIT = 1_000;
+    private static final long MAX_LAG_MS = 1_000;
     private static final ClusterNodes NODES = nodes();
 
-    private final List<Errors> told = new ArrayList<>();
+    private final List<Errors> results = new ArrayList<>();
 
     private static ClusterNodes nodes() {
         List<MetadataRecord> records = new ArrayList<>();
@@ -32,60 +32,60 @@ class LeaderStateTest {
         return ClusterImage.EMPTY.with(records).nodes();
     }
 
-    private static Assigned inSync(int partitionEpoch, Integer... isr) {
-        return new Assigned(TOPIC, 0, new PartitionState(List.of(1, 2, 3), List.of(), List.of(), List.of(isr), List.of(), 1, 4, partitionEpoch), NODES, 2);
+    private static PartitionAssignment inSync(int partitionEpoch, Integer... isr) {
+        return new PartitionAssignment(TOPIC, 0, new PartitionState(List.of(1, 2, 3), List.of(), List.of(), List.of(isr), List.of(), 1, 4, partitionEpoch), NODES, 2);
     }
 
     /** Returns a leader with 10 records from previous leaders, all on stable storage. */
-    private static LeaderState leader(Assigned assigned) {
-        return new LeaderState(1, assigned, 10, 10, 0, LAG_LIMIT, 0);
+    private static LeaderState leader(PartitionAssignment assigned) {
+        return new LeaderState(1, assigned, 10, 10, 0, MAX_LAG_MS, 0);
     }
 
     private static void fetched(LeaderState leader, int node, long appended, long journaled, long now) {
         leader.fetched(new FollowerFetch(node, 10 + node, appended, journaled), now);
     }
 
-    private void tell(LeaderState leader) {
+    private void runCallbacks(LeaderState leader) {
         leader.due().forEach(Runnable::run);
     }
 
     @Test
-    void aDeletionIsDoneWhenAllInSyncHaveDoneIt() {
+    void aDeletionCompletesWhenTheWholeIsrHasDeleted() {
         LeaderState leader = leader(inSync(0, 1, 2, 3));
-        leader.awaitDeleted(4, told::add);
-        leader.awaitDeleted(8, told::add);
-        leader.starts(2, 4);
-        leader.starts(3, 3);
-        tell(leader);
-        assertThat(told).isEmpty();
-        leader.follow(inSync(1, 1, 2), 1);
-        tell(leader);
-        assertThat(told).containsExactly(Errors.NONE);
+        leader.awaitDeleted(4, results::add);
+        leader.awaitDeleted(8, results::add);
+        leader.updateLogStartOffset(2, 4);
+        leader.updateLogStartOffset(3, 3);
+        runCallbacks(leader);
+        assertThat(results).isEmpty();
+        leader.update(inSync(1, 1, 2), 1);
+        runCallbacks(leader);
+        assertThat(results).containsExactly(Errors.NONE);
         leader.end();
-        tell(leader);
-        assertThat(told).containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
+        runCallbacks(leader);
+        assertThat(results).containsExactly(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
-    void aProducerIsToldWhenAllInSyncHaveTheRecordOnStableStorage() {
+    void aRecordIsAcknowledgedWhenTheWholeIsrHasItOnStableStorage() {
         LeaderState leader = leader(inSync(0, 1, 2, 3));
         leader.appended(11, true, 1);
-        leader.await(11, told::add);
+        leader.await(11, results::add);
         leader.journaled(11, 2);
         fetched(leader, 2, 11, 11, 3);
         fetched(leader, 3, 11, 10, 4);
-        tell(leader);
-        assertThat(told).isEmpty();
+        runCallbacks(leader);
+        assertThat(results).isEmpty();
         assertThat(leader.highWatermark()).isEqualTo(10);
         fetched(leader, 3, 11, 11, 5);
-        tell(leader);
-        assertThat(told).containsExactly(Errors.NONE);
+        runCallbacks(leader);
+        assertThat(results).containsExactly(Errors.NONE);
         assertThat(leader.committed()).isEqualTo(11);
         assertThat(leader.highWatermark()).isEqualTo(11);
     }
 
     @Test
-    void whatNobodyWaitsForIsReadBeforeItIsOnStableStorage() {
+    void recordsWithoutAWaitingProducerAreReadableBeforeStableStorage() {
         LeaderState leader = leader(inSync(0, 1, 2));
         fetched(leader, 2, 10, 10, 1);
         leader.appended(15, false, 2);
@@ -95,40 +95,40 @@ class LeaderStateTest {
     }
 
     @Test
-    void whoWaitsIsToldThatTheLeadershipEnded() {
+    void waitingProducersFailWhenLeadershipEnds() {
         LeaderState leader = leader(inSync(0, 1, 2));
         leader.appended(11, true, 1);
-        leader.await(11, told::add);
+        leader.await(11, results::add);
         leader.end();
-        tell(leader);
-        tell(leader);
-        assertThat(told).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
+        runCallbacks(leader);
+        runCallbacks(leader);
+        assertThat(results).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     @Test
-    void nothingIsCommittedWithFewerThanMustBeInSync() {
+    void nothingIsCommittedBelowMinIsr() {
         LeaderState leader = leader(inSync(0, 1));
         assertThat(leader.canAcknowledge()).isFalse();
         leader.appended(12, false, 1);
         leader.journaled(12, 2);
         assertThat(leader.highWatermark()).isZero();
-        leader.follow(inSync(1, 1, 2), 3);
+        leader.update(inSync(1, 1, 2), 3);
         fetched(leader, 2, 12, 12, 4);
         assertThat(leader.canAcknowledge()).isTrue();
         assertThat(leader.highWatermark()).isEqualTo(12);
     }
 
     @Test
-    void aNewReplicaThatReportsBeforeTheLeaderKnowsOfItComesInSync() {
-        LeaderState leader = leader(new Assigned(TOPIC, 0, new PartitionState(List.of(1), List.of(), List.of(), List.of(1), List.of(), 1, 4, 0), NODES, 1));
+    void aNewReplicaThatFetchesBeforeTheLeaderKnowsItJoinsTheIsr() {
+        LeaderState leader = leader(new PartitionAssignment(TOPIC, 0, new PartitionState(List.of(1), List.of(), List.of(), List.of(1), List.of(), 1, 4, 0), NODES, 1));
         fetched(leader, 2, 10, 10, 1);
-        leader.follow(inSync(1, 1), 2);
-        assertThat(leader.wish(3)).hasValueSatisfying(wish -> assertThat(wish.isr()).isEqualTo(Map.of(1, 11L, 2, 12L)));
+        leader.update(inSync(1, 1), 2);
+        assertThat(leader.proposeIsrChange(3)).hasValueSatisfying(request -> assertThat(request.isr()).isEqualTo(Map.of(1, 11L, 2, 12L)));
     }
 
     /** KIP-207: the previous leader may have exposed all of its records to consumers. */
     @Test
-    void theEndIsNotToldBeforeThisLeaderKnowsOfAllThatWasCommittedBefore() {
+    void theLatestOffsetIsWithheldUntilTheHighWatermarkReachesTheEpochStart() {
         LeaderState leader = leader(inSync(0, 1, 2));
         fetched(leader, 2, 9, 9, 1);
         assertThat(leader.latestOffset()).isEmpty();
@@ -137,31 +137,31 @@ class LeaderStateTest {
     }
 
     @Test
-    void aFollowerThatIsBehindForTooLongIsToLeave() {
+    void aLaggingFollowerCausesAnIsrShrink() {
         LeaderState leader = leader(inSync(7, 1, 2, 3));
         leader.appended(20, false, 1);
         fetched(leader, 2, 20, 10, 500);
-        assertThat(leader.wish(LAG_LIMIT)).isEmpty();
-        fetched(leader, 2, 20, 10, LAG_LIMIT + 1);
-        IsrChangeRequest wish = leader.wish(LAG_LIMIT + 1).orElseThrow();
-        assertThat(wish).isEqualTo(new IsrChangeRequest(TOPIC, 0, 1, 11, 4, 7, Map.of(1, 11L, 2, 12L)));
-        assertThat(leader.wish(LAG_LIMIT + 2)).as("one at a time").isEmpty();
+        assertThat(leader.proposeIsrChange(MAX_LAG_MS)).isEmpty();
+        fetched(leader, 2, 20, 10, MAX_LAG_MS + 1);
+        IsrChangeRequest request = leader.proposeIsrChange(MAX_LAG_MS + 1).orElseThrow();
+        assertThat(request).isEqualTo(new IsrChangeRequest(TOPIC, 0, 1, 11, 4, 7, Map.of(1, 11L, 2, 12L)));
+        assertThat(leader.proposeIsrChange(MAX_LAG_MS + 2)).as("one at a time").isEmpty();
         assertThat(leader.highWatermark()).as("until the ISR shrink is committed").isZero();
-        leader.answered(wish, Errors.NONE);
-        leader.follow(inSync(8, 1, 2), LAG_LIMIT + 3);
+        leader.onIsrChangeResponse(request, Errors.NONE);
+        leader.update(inSync(8, 1, 2), MAX_LAG_MS + 3);
         assertThat(leader.highWatermark()).isEqualTo(20);
     }
 
     /** An ISR change may have been committed even though the response was lost. */
     @Test
-    void whoIsWishedForMustHaveARecordBeforeItIsCommitted() {
+    void aReplicaProposedForTheIsrMustHaveARecordBeforeItIsCommitted() {
         LeaderState leader = leader(inSync(0, 1, 2));
         fetched(leader, 2, 10, 10, 1);
         fetched(leader, 3, 10, 10, 1);
-        IsrChangeRequest wish = leader.wish(2).orElseThrow();
-        assertThat(wish.isr()).containsOnlyKeys(1, 2, 3);
-        leader.answered(wish, Errors.REQUEST_TIMED_OUT);
-        long late = 10 * LAG_LIMIT;
+        IsrChangeRequest request = leader.proposeIsrChange(2).orElseThrow();
+        assertThat(request.isr()).containsOnlyKeys(1, 2, 3);
+        leader.onIsrChangeResponse(request, Errors.REQUEST_TIMED_OUT);
+        long late = 10 * MAX_LAG_MS;
         leader.appended(11, true, late);
         leader.journaled(11, late);
         fetched(leader, 2, 11, 11, late);
@@ -176,11 +176,11 @@ class LeaderStateTest {
         LeaderState leader = leader(inSync(0, 1, 2));
         fetched(leader, 2, 10, 10, 1);
         leader.fetched(new FollowerFetch(3, 5, 10, 10), 1);
-        assertThat(leader.wish(2)).isEmpty();
+        assertThat(leader.proposeIsrChange(2)).isEmpty();
     }
 
     @Test
-    void whatAFollowerSaidLastMayComeFirst() {
+    void reorderedFetchesDoNotLowerAFollowersProgress() {
         LeaderState leader = leader(inSync(0, 1, 2));
         leader.appended(30, false, 1);
         fetched(leader, 2, 25, 20, 2);

@@ -31,27 +31,27 @@ class ReplicationThrottleTest {
     }
 
     @Test
-    void allWhoCopyShareTheRateOfTheLeader() {
+    void throttledFollowersShareTheLeadersRate() {
         throttled("leader", "0:1,0:2", "1", 1_000);
-        throttle.sent(MOVED, 3, 3_000, 0);
-        assertThat(throttle.waits(MOVED, 3, 0)).isEqualTo(2_000);
-        assertThat(throttle.waits(MOVED, 4, 500)).isEqualTo(1_500);
-        assertThat(throttle.waits(MOVED, 3, 2_000)).isZero();
+        throttle.recordSent(MOVED, 3, 3_000, 0);
+        assertThat(throttle.delayMs(MOVED, 3, 0)).isEqualTo(2_000);
+        assertThat(throttle.delayMs(MOVED, 4, 500)).isEqualTo(1_500);
+        assertThat(throttle.delayMs(MOVED, 3, 2_000)).isZero();
     }
 
     @Test
     void eachFollowerHasItsOwnRate() {
         throttled("follower", "*", "", 1_000);
-        throttle.sent(MOVED, 3, 3_000, 0);
-        assertThat(throttle.waits(OTHER, 3, 0)).isEqualTo(2_000);
-        assertThat(throttle.waits(MOVED, 4, 0)).isZero();
+        throttle.recordSent(MOVED, 3, 3_000, 0);
+        assertThat(throttle.delayMs(OTHER, 3, 0)).isEqualTo(2_000);
+        assertThat(throttle.delayMs(MOVED, 4, 0)).isZero();
     }
 
     @Test
-    void neitherAReplicaInSyncNorOneThatIsNotListedWaits() {
+    void inSyncAndUnlistedReplicasAreNotThrottled() {
         throttled("leader", "0:1", "1", 1_000);
-        throttle.sent(MOVED, 3, 3_000, 0);
-        assertThat(throttle.waits(MOVED, 2, 0)).isZero();
-        assertThat(throttle.waits(OTHER, 3, 0)).isZero();
+        throttle.recordSent(MOVED, 3, 3_000, 0);
+        assertThat(throttle.delayMs(MOVED, 2, 0)).isZero();
+        assertThat(throttle.delayMs(OTHER, 3, 0)).isZero();
     }
 }

@@ -24,15 +24,15 @@ class TlsServerTest {
     private static final String PASSWORD = "changeit";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path keys(String name, int days) throws Exception {
-        Path store = folder.resolve(name);
+        Path store = directory.resolve(name);
         Process keytool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", "node", "-dname", "CN=node",
                 "-keyalg", "EC", "-validity", Integer.toString(days), "-storetype", "PKCS12", "-keystore", store.toString(), "-storepass", PASSWORD)
                 .redirectErrorStream(true).start();
-        String told = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(keytool.waitFor()).as(told).isZero();
+        String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(keytool.waitFor()).as(output).isZero();
         return store;
     }
 
@@ -41,7 +41,7 @@ class TlsServerTest {
     }
 
     @Test
-    void keysThatChangeAreReadAgainUnlessTheyAreBroken() throws Exception {
+    void changedKeysAreReloadedUnlessTheyAreInvalid() throws Exception {
         Path store = keys("node.p12", 10);
         TlsServer server = server(store);
         Instant first = server.expires();
@@ -60,7 +60,7 @@ class TlsServerTest {
         }
         assertThat(server.expires()).isEqualTo(second);
 
-        KeyStore mixed = KeyStore.getInstance(folder.resolve("next.p12").toFile(), PASSWORD.toCharArray());
+        KeyStore mixed = KeyStore.getInstance(directory.resolve("next.p12").toFile(), PASSWORD.toCharArray());
         mixed.setKeyEntry("node", KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate(), PASSWORD.toCharArray(), mixed.getCertificateChain("node"));
         try (OutputStream file = Files.newOutputStream(store)) {
             mixed.store(file, PASSWORD.toCharArray());
@@ -70,10 +70,10 @@ class TlsServerTest {
     }
 
     @Test
-    void whatCannotBeUsedIsNamed() throws Exception {
-        assertThatThrownBy(() -> server(folder.resolve("absent.p12"))).isInstanceOf(IllegalStateException.class).hasMessageContaining("ssl.keystore.location")
+    void errorsNameTheInvalidSetting() throws Exception {
+        assertThatThrownBy(() -> server(directory.resolve("absent.p12"))).isInstanceOf(IllegalStateException.class).hasMessageContaining("ssl.keystore.location")
                 .hasMessageContaining("does not exist");
-        Path text = Files.writeString(folder.resolve("text"), "no certificate");
+        Path text = Files.writeString(directory.resolve("text"), "no certificate");
         Map<String, String> pem = Map.of("ssl.certificate", text.toString(), "ssl.key", text.toString());
         assertThatThrownBy(() -> new TlsServer(new TlsFiles(pem), "")).hasMessageContaining("ssl.certificate").hasMessageContaining("is not a PEM file");
         assertThatThrownBy(() -> new TlsServer(new TlsFiles(Map.of("ssl.key", text.toString())), "")).hasMessageContaining("belong together");

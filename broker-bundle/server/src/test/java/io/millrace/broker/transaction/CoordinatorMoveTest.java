@@ -36,30 +36,30 @@ import org.junit.jupiter.api.io.TempDir;
 class CoordinatorMoveTest {
 
     private static final String ID = "payments";
-    private static final TopicPartition ELSEWHERE = new TopicPartition("orders", 0);
+    private static final TopicPartition REMOTE = new TopicPartition("orders", 0);
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private final Clockwork clockwork = new Clockwork();
-    private final CompletableFuture<Void> markerAsked = new CompletableFuture<>();
+    private final CompletableFuture<Void> markerRequested = new CompletableFuture<>();
     private final CompletableFuture<Void> markerWritten = new CompletableFuture<>();
     private LogStore store;
     private MovingPartitions partitions;
     private GroupCoordinator groups;
     private TransactionCoordinator transactions;
     private Producer producer;
-    private PartitionLog decisions;
+    private PartitionLog transactionLog;
 
     @BeforeEach
     void beginATransaction() throws InterruptedException {
-        store = LogStore.open(folder, LogStoreConfig.standard(), Clock.systemUTC());
+        store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC());
         partitions = new MovingPartitions(store);
         CoordinatorSettings settings = CoordinatorSettings.standard();
         groups = GroupCoordinator.start(partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
         transactions = TransactionCoordinator.start(partitions, groups.shards(), (_, _) -> writeMarker(), Clock.systemUTC(), clockwork, settings);
         producer = transactions.init(ID, 60_000, Producer.NONE).producer();
-        transactions.add(ID, producer, List.of(ELSEWHERE), 2).decided().awaitDurable();
-        decisions = store.log(transactions.shards().partition(ID)).orElseThrow();
+        transactions.add(ID, producer, List.of(REMOTE), 2).decided().awaitDurable();
+        transactionLog = store.log(transactions.shards().partition(ID)).orElseThrow();
     }
 
     @AfterEach
@@ -73,22 +73,22 @@ class CoordinatorMoveTest {
 
     @Test
     void aCommitThatTheNextCoordinatorNeverGotIsNotConfirmed() {
-        long before = decisions.endOffset();
+        long before = transactionLog.endOffset();
         Ending ending = commit();
-        partitions.lose(decisions);
-        decisions.truncateTo(before);
+        partitions.lose(transactionLog);
+        transactionLog.truncateTo(before);
 
         assertThatThrownBy(ending::await).isInstanceOf(NotCoordinatorException.class);
-        assertThat(markerAsked).isNotDone();
+        assertThat(markerRequested).isNotDone();
     }
 
     @Test
-    void norIsItWhenThisNodeCoordinatesAgainButTheProducersNextTryIs() throws InterruptedException {
-        long before = decisions.endOffset();
+    void aLostCommitIsNotConfirmedWhenTheCoordinatorReturnsButItsRetryIs() throws InterruptedException {
+        long before = transactionLog.endOffset();
         Ending ending = commit();
-        partitions.lose(decisions);
-        decisions.truncateTo(before);
-        partitions.lead(decisions, 2);
+        partitions.lose(transactionLog);
+        transactionLog.truncateTo(before);
+        partitions.lead(transactionLog, 2);
 
         assertThatThrownBy(ending::await).isInstanceOf(NotCoordinatorException.class);
         assertThat(state()).isEqualTo(State.ONGOING);
@@ -99,11 +99,11 @@ class CoordinatorMoveTest {
     }
 
     @Test
-    void aTransactionIsCompletedIfItsCoordinatorLeftAndCameBackWhileAMarkerWasOnItsWay() {
+    void aTransactionCompletesIfItsCoordinatorLeftAndReturnedWhileAMarkerWasInFlight() {
         CompletableFuture<?> takeover = CompletableFuture.runAsync(() -> transactions.init(ID, 60_000, Producer.NONE));
-        markerAsked.join();
-        partitions.lose(decisions);
-        partitions.lead(decisions, 2);
+        markerRequested.join();
+        partitions.lose(transactionLog);
+        partitions.lead(transactionLog, 2);
         assertThat(state()).isEqualTo(State.PREPARE_ABORT);
         markerWritten.complete(null);
         takeover.exceptionally(_ -> null).join();
@@ -112,7 +112,7 @@ class CoordinatorMoveTest {
     }
 
     @Test
-    void aNodeWithoutALeaseNeitherFencesAProducerThatWentOnElsewhereNorTellsOfGroups() {
+    void aNodeWithoutALeaseNeitherFencesProducersNorServesGroups() {
         producer = new Producer(producer.id(), (short) (producer.epoch() + 5));
         partitions.lease(false);
 
@@ -132,8 +132,8 @@ class CoordinatorMoveTest {
     }
 
     private AbstractResponse writeMarker() {
-        markerAsked.complete(null);
+        markerRequested.complete(null);
         markerWritten.join();
-        return new WriteTxnMarkersResponse(Map.of(producer.id(), Map.of(ELSEWHERE, Errors.NONE)));
+        return new WriteTxnMarkersResponse(Map.of(producer.id(), Map.of(REMOTE, Errors.NONE)));
     }
 }

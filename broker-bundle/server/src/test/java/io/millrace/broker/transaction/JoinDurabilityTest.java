@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.coordinator.Clockwork;
 import io.millrace.broker.coordinator.CoordinatorSettings;
-import io.millrace.broker.coordinator.OwnPartitions;
+import io.millrace.broker.coordinator.LocalLeaderPartitions;
 import io.millrace.broker.coordinator.Shards;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.log.LogStore;
@@ -36,13 +36,13 @@ class JoinDurabilityTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aPartitionHasJoinedDurablyBeforeRecordsAreWrittenIfOtherNodesMayGoOnWithThem(boolean hasSuccessors) {
-        try (LogStore store = LogStore.open(folder, LogStoreConfig.standard(), Clock.systemUTC()); Clockwork clockwork = new Clockwork()) {
-            OwnPartitions partitions = new OwnPartitions(store, hasSuccessors);
+    void aPartitionIsAddedDurablyBeforeRecordsAreWrittenIfAnotherNodeCanTakeOver(boolean hasSuccessors) {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC()); Clockwork clockwork = new Clockwork()) {
+            LocalLeaderPartitions partitions = new LocalLeaderPartitions(store, hasSuccessors);
             partitions.ensureInternal(ORDERS.topic(), 1, Map.of());
             CoordinatorSettings settings = CoordinatorSettings.standard();
             try (GroupCoordinator groups = GroupCoordinator.start(partitions, _ -> Optional.empty(), Clock.systemUTC(), clockwork, settings);
@@ -51,19 +51,19 @@ class JoinDurabilityTest {
                 Producer producer = transactions.init(ID, 60_000, Producer.NONE).producer();
                 Entry entry = transactions.gate().enter(ID, producer.id(), producer.epoch(), List.of(ORDERS), Client.ADDS_BY_WRITING);
                 assertThat(entry.errors()).isEqualTo(Map.of(ORDERS, Errors.NONE));
-                PartitionLog decisions = log(partitions, transactions.shards());
+                PartitionLog transactionLog = log(partitions, transactions.shards());
                 if (hasSuccessors) {
                     assertThat(entry.decided()).isNull();
-                    assertThat(decisions.highWatermark()).isEqualTo(decisions.endOffset());
+                    assertThat(transactionLog.highWatermark()).isEqualTo(transactionLog.endOffset());
                 } else {
                     // The writer of the records waits for both at once.
-                    assertThat(entry.decided().until()).isEqualTo(decisions.endOffset());
+                    assertThat(entry.decided().until()).isEqualTo(transactionLog.endOffset());
                 }
             }
         }
     }
 
-    private static PartitionLog log(OwnPartitions partitions, Shards<?> shards) {
+    private static PartitionLog log(LocalLeaderPartitions partitions, Shards<?> shards) {
         return partitions.log(shards.partition(ID)).orElseThrow();
     }
 }

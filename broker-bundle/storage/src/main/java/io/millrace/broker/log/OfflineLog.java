@@ -1,6 +1,6 @@
 package io.millrace.broker.log;
 
-import io.millrace.broker.log.follow.Commitment;
+import io.millrace.broker.log.follow.CommitTracker;
 import io.millrace.broker.log.follow.ReplicaStorage;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +65,7 @@ final class OfflineLog implements PartitionLog {
     }
 
     @Override
-    public void lead(int leaderEpoch, Commitment commitment, long readable) {
+    public void lead(int leaderEpoch, CommitTracker commitment, long readable) {
         // Likewise.
     }
 
@@ -75,7 +75,7 @@ final class OfflineLog implements PartitionLog {
     }
 
     @Override
-    public void allowReads(Commitment by, long offset) {
+    public void allowReads(CommitTracker by, long offset) {
         // There is nothing to read.
     }
 

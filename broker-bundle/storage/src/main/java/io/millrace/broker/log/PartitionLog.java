@@ -1,6 +1,6 @@
 package io.millrace.broker.log;
 
-import io.millrace.broker.log.follow.Commitment;
+import io.millrace.broker.log.follow.CommitTracker;
 import io.millrace.broker.log.follow.ReplicaStorage;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public interface PartitionLog {
      *
      * @param readable up to where consumers may read for the time being, see {@link #allowReads}
      */
-    void lead(int leaderEpoch, Commitment commitment, long readable);
+    void lead(int leaderEpoch, CommitTracker commitment, long readable);
 
     /**
      * This node does not lead the partition: nobody but {@link #appendAsReplica} writes.
@@ -78,9 +78,9 @@ public interface PartitionLog {
      *
      * @param by with what it leads; if that is over, nothing happens
      */
-    void allowReads(Commitment by, long offset);
+    void allowReads(CommitTracker by, long offset);
 
-    /** Whether {@link #highWatermark} is not behind what consumers were told by former leaders; see {@link Commitment#knowsEnd}. */
+    /** Whether {@link #highWatermark} is not behind what consumers were told by former leaders; see {@link CommitTracker#isLatestOffsetKnown}. */
     boolean knowsEnd();
 
     /** Up to where records are on stable storage here, or everything if the topic has {@code write.caching=true}. */

@@ -1,7 +1,7 @@
 package io.millrace.broker.log;
 
 import io.millrace.broker.log.follow.ReplicaStorage;
-import io.millrace.broker.log.follow.Role;
+import io.millrace.broker.log.follow.ReplicaRole;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ final class ReplicaFiles implements ReplicaStorage {
     private static final long INTACT = Long.MAX_VALUE;
 
     private final SegmentedLog log;
-    private final Role role;
+    private final ReplicaRole role;
     private final SegmentManifest manifest;
     private final AtomicLong corruptFrom = new AtomicLong(INTACT);
 
@@ -33,7 +33,7 @@ final class ReplicaFiles implements ReplicaStorage {
     /** Where the log ended before a repair; -1 if no segments are kept. An earlier process may have left some. */
     private volatile long repairingUntil;
 
-    ReplicaFiles(SegmentedLog log, Role role, SegmentManifest manifest) {
+    ReplicaFiles(SegmentedLog log, ReplicaRole role, SegmentManifest manifest) {
         this.log = log;
         this.role = role;
         this.manifest = manifest;
@@ -52,7 +52,7 @@ final class ReplicaFiles implements ReplicaStorage {
 
     /** Whether the node belongs to a cluster and has been assigned a role for this log. */
     boolean isReplica() {
-        return role.commitment() != null;
+        return role.commitTracker() != null;
     }
 
     @Override
@@ -124,7 +124,7 @@ final class ReplicaFiles implements ReplicaStorage {
             return failure;
         }
         corrupt(offset, failure);
-        return role.commitment().hasOtherCompleteReplica()
+        return role.commitTracker().hasOtherCompleteReplica()
                 ? new NotLeaderOrFollowerException(log.topicPartition() + ": this replica is damaged at offset " + offset
                         + ", and another one is about to lead", failure)
                 : failure;

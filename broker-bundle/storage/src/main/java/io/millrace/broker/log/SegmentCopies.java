@@ -22,13 +22,13 @@ final class SegmentCopies {
     private SegmentCopies() {}
 
     /** Durable on return. Whole segments are hard-linked, so that they take no extra space. */
-    static List<Path> keep(PartitionFolder folder, Segments segments, long offset, String suffix) throws IOException {
+    static List<Path> keep(PartitionFolder directory, Segments segments, long offset, String suffix) throws IOException {
         List<Path> copies = new ArrayList<>();
         for (Segment segment : segments.from(offset)) {
             if (Files.notExists(segment.logFile()) || segment.bytes() == 0) {
                 continue;
             }
-            Path copy = unusedName(folder, Math.max(offset, segment.baseOffset()), suffix);
+            Path copy = unusedName(directory, Math.max(offset, segment.baseOffset()), suffix);
             if (segment.baseOffset() >= offset) {
                 link(segment.logFile(), copy);
                 copies.add(copy);
@@ -37,23 +37,23 @@ final class SegmentCopies {
                 copies.add(copy);
             }
         }
-        DurableFile.syncFolder(folder.path());
+        DurableFile.syncFolder(directory.path());
         return copies;
     }
 
-    static void delete(PartitionFolder folder, String suffix) throws IOException {
-        try (DirectoryStream<Path> copies = Files.newDirectoryStream(folder.path(), "*" + suffix)) {
+    static void delete(PartitionFolder directory, String suffix) throws IOException {
+        try (DirectoryStream<Path> copies = Files.newDirectoryStream(directory.path(), "*" + suffix)) {
             for (Path copy : copies) {
                 Files.deleteIfExists(copy);
             }
         }
     }
 
-    private static Path unusedName(PartitionFolder folder, long offset, String suffix) {
-        String name = folder.log(offset).getFileName().toString();
-        Path copy = folder.path().resolve(name + suffix);
+    private static Path unusedName(PartitionFolder directory, long offset, String suffix) {
+        String name = directory.log(offset).getFileName().toString();
+        Path copy = directory.path().resolve(name + suffix);
         for (int number = 2; Files.exists(copy); number++) {
-            copy = folder.path().resolve(name + "." + number + suffix);
+            copy = directory.path().resolve(name + "." + number + suffix);
         }
         return copy;
     }

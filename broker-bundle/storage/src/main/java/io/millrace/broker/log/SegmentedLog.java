@@ -1,8 +1,8 @@
 package io.millrace.broker.log;
 
-import io.millrace.broker.log.follow.Commitment;
+import io.millrace.broker.log.follow.CommitTracker;
 import io.millrace.broker.log.follow.LeaderBatches;
-import io.millrace.broker.log.follow.Role;
+import io.millrace.broker.log.follow.ReplicaRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -47,7 +47,7 @@ final class SegmentedLog implements PartitionLog {
     private final LogAppender appender;
     private final LogReader reader;
     private final LogFiles files;
-    private final Role role = new Role();
+    private final ReplicaRole role = new ReplicaRole();
     private final SegmentManifest manifest;
     private final ReplicaFiles replica;
     private volatile LogConfig config;
@@ -132,13 +132,13 @@ final class SegmentedLog implements PartitionLog {
         LogLimits limit = limits;
         boolean waits = mustBeDurable && !limit.writeCaching();
         Appended appended;
-        Commitment commitment = role.commitment();
+        CommitTracker commitment = role.commitTracker();
         if (commitment != null && mustBeDurable && origin == Origin.CLIENT) {
-            commitment.check();
+            commitment.checkMinIsr();
         }
         locks.appending().lock();
         try {
-            role.check(partition, leaderEpoch);
+            role.checkLeaderEpoch(partition, leaderEpoch);
             appended = appender.append(records, origin, leaderEpoch, verification, limit, clock.millis(), waits);
             if (!appended.duplicate()) {
                 if (waits) {
@@ -174,7 +174,7 @@ final class SegmentedLog implements PartitionLog {
     }
 
     @Override
-    public void lead(int leaderEpoch, Commitment commitment, long readable) {
+    public void lead(int leaderEpoch, CommitTracker commitment, long readable) {
         locks.appending().lock();
         try {
             lead(leaderEpoch);
@@ -197,10 +197,10 @@ final class SegmentedLog implements PartitionLog {
     }
 
     @Override
-    public void allowReads(Commitment by, long offset) {
+    public void allowReads(CommitTracker by, long offset) {
         locks.appending().lock();
         try {
-            if (role.commitment() != by || !offsets.raiseLimit(offset)) {
+            if (role.commitTracker() != by || !offsets.raiseLimit(offset)) {
                 return;
             }
         } finally {
@@ -211,8 +211,8 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public boolean knowsEnd() {
-        Commitment commitment = role.commitment();
-        return commitment == null || commitment.knowsEnd();
+        CommitTracker commitment = role.commitTracker();
+        return commitment == null || commitment.isLatestOffsetKnown();
     }
 
     @Override
@@ -305,7 +305,7 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public void awaitDurable(long offset) throws InterruptedException {
-        Commitment commitment = role.commitment();
+        CommitTracker commitment = role.commitTracker();
         if (commitment != null) {
             requestDurable();
             commitment.await(offset);
@@ -316,7 +316,7 @@ final class SegmentedLog implements PartitionLog {
 
     @Override
     public boolean whenDurable(long offset, Runnable then) {
-        Commitment commitment = role.commitment();
+        CommitTracker commitment = role.commitTracker();
         if (commitment != null) {
             requestDurable();
             return commitment.whenCommitted(offset, then);

@@ -33,21 +33,21 @@ import org.junit.jupiter.api.io.TempDir;
 class FollowerLogTest {
 
     @TempDir
-    private Path folder;
-    private CompactedStore leading;
+    private Path directory;
+    private CompactedStore leaderStore;
     private PartitionLog leader;
     private LogStore store;
 
     @BeforeEach
     void open() {
-        leading = new CompactedStore(folder.resolve("leader"), new HandClock());
-        leader = leading.table();
-        store = LogFixture.open(folder.resolve("follower"));
+        leaderStore = new CompactedStore(directory.resolve("leader"), new HandClock());
+        leader = leaderStore.table();
+        store = LogFixture.open(directory.resolve("follower"));
     }
 
     @AfterEach
     void close() {
-        leading.close();
+        leaderStore.close();
         store.close();
     }
 
@@ -64,11 +64,11 @@ class FollowerLogTest {
     }
 
     private void compactLeader() throws InterruptedException {
-        leading.write(leader, 60, i -> "key-" + i % 7);
-        leading.put(leader, 9, 0, "seven", "in a transaction");
-        leading.end(leader, 9, ControlRecordType.ABORT);
-        leading.write(leader, 40, i -> "key-" + i % 3);
-        leading.clean();
+        leaderStore.write(leader, 60, i -> "key-" + i % 7);
+        leaderStore.put(leader, 9, 0, "seven", "in a transaction");
+        leaderStore.end(leader, 9, ControlRecordType.ABORT);
+        leaderStore.write(leader, 40, i -> "key-" + i % 3);
+        leaderStore.clean();
         assertThat(CompactedStore.records(leader)).hasSizeLessThan(60);
     }
 
@@ -95,10 +95,10 @@ class FollowerLogTest {
         int kills = 0;
         while (follower.endOffset() < leader.endOffset()) {
             long end = follower.appendAsReplica(fetch(leader, follower.endOffset(), 1), false);
-            Path killed = folder.resolve("killed-" + kills++);
-            LogFixture.copy(folder.resolve("follower"), killed);
-            try (LogStore again = LogFixture.open(killed)) {
-                PartitionLog recovered = again.log(CompactedStore.TABLE).orElseThrow();
+            Path killed = directory.resolve("killed-" + kills++);
+            LogFixture.copy(directory.resolve("follower"), killed);
+            try (LogStore reopened = LogFixture.open(killed)) {
+                PartitionLog recovered = reopened.log(CompactedStore.TABLE).orElseThrow();
                 assertThat(recovered.endOffset()).isEqualTo(end);
                 assertThat(bytes(recovered)).isEqualTo(bytes(follower));
             }
@@ -111,31 +111,31 @@ class FollowerLogTest {
 
     /** For example a partition directory from a Kafka cluster, or a backup. */
     @Test
-    void aCompactedLogThatWasPutInItsPlaceIsTheSameAfterAKill() throws Exception {
+    void aRestoredCompactedLogIsUnchangedAfterAKill() throws Exception {
         compactLeader();
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         long next = 0;
-        for (boolean behindGap = false; !behindGap; ) {
+        for (boolean afterGap = false; !afterGap; ) {
             MemoryRecords batch = fetch(leader, next, 1);
-            behindGap = batch.firstBatch().baseOffset() > next;
+            afterGap = batch.firstBatch().baseOffset() > next;
             next = batch.lastBatch().orElseThrow().nextOffset();
             backup.writeBytes(Utils.toArray(batch.buffer()));
         }
         Path file = ((SegmentedLog) follower()).files().segments().active().logFile();
         store.close();
         Files.write(file, backup.toByteArray());
-        store = LogFixture.open(folder.resolve("follower"));
+        store = LogFixture.open(directory.resolve("follower"));
         assertThat(bytes(store.log(CompactedStore.TABLE).orElseThrow())).isEqualTo(backup.toByteArray());
-        Path killed = folder.resolve("killed");
-        LogFixture.copy(folder.resolve("follower"), killed);
-        try (LogStore again = LogFixture.open(killed)) {
-            assertThat(bytes(again.log(CompactedStore.TABLE).orElseThrow())).isEqualTo(backup.toByteArray());
+        Path killed = directory.resolve("killed");
+        LogFixture.copy(directory.resolve("follower"), killed);
+        try (LogStore reopened = LogFixture.open(killed)) {
+            assertThat(bytes(reopened.log(CompactedStore.TABLE).orElseThrow())).isEqualTo(backup.toByteArray());
         }
     }
 
     /** The journal has the records, and the log's own segment has lost them. */
     @Test
-    void whatWasAcknowledgedOfACompactedLogSurvivesAPowerFailure() throws Exception {
+    void acknowledgedRecordsOfACompactedLogSurviveAPowerFailure() throws Exception {
         compactLeader();
         SegmentedLog follower = (SegmentedLog) follower();
         Path ownFile = follower.files().segments().active().logFile();
@@ -146,19 +146,19 @@ class FollowerLogTest {
                 follower.awaitDurable(follower.endOffset());
             }
         }
-        Path copy = folder.resolve("power");
-        LogFixture.copy(folder.resolve("follower"), copy);
-        Files.write(copy.resolve(folder.resolve("follower").relativize(ownFile)), new byte[0]);
-        try (LogStore again = LogFixture.open(copy)) {
-            PartitionLog recovered = again.log(CompactedStore.TABLE).orElseThrow();
+        Path copy = directory.resolve("power");
+        LogFixture.copy(directory.resolve("follower"), copy);
+        Files.write(copy.resolve(directory.resolve("follower").relativize(ownFile)), new byte[0]);
+        try (LogStore reopened = LogFixture.open(copy)) {
+            PartitionLog recovered = reopened.log(CompactedStore.TABLE).orElseThrow();
             assertThat(recovered.endOffset()).isEqualTo(leader.endOffset());
             assertThat(bytes(recovered)).isEqualTo(bytes(leader));
         }
     }
 
     @Test
-    void epochsTimesAndBatchesLargerThanASegmentStayAsTheyAre() throws Exception {
-        PartitionLog origin = plain(leading.store, "segment.bytes", "100000");
+    void epochsTimestampsAndOversizedBatchesAreCopiedUnchanged() throws Exception {
+        PartitionLog origin = plain(leaderStore.store, "segment.bytes", "100000");
         origin.append(Batches.at(1000, "of epoch 3", "too"), Origin.CLIENT, 3, false);
         origin.append(Batches.at(2000, "x".repeat(5000)), Origin.CLIENT, 3, false);
         origin.append(Batches.at(500, "of epoch 7"), Origin.CLIENT, 7, false);
@@ -172,8 +172,8 @@ class FollowerLogTest {
     }
 
     @Test
-    void batchesThatCannotFollowAreRefusedAndLeaveTheLogAsItIs() throws Exception {
-        PartitionLog origin = plain(leading.store);
+    void batchesThatDoNotFollowTheLogAreRejectedWithoutChangingIt() throws Exception {
+        PartitionLog origin = plain(leaderStore.store);
         for (String value : List.of("0", "1", "2")) {
             origin.append(Batches.of(value), Origin.CLIENT, 3, false);
         }
@@ -195,7 +195,7 @@ class FollowerLogTest {
     /** DeleteRecords has moved the log start offset into a batch. A follower that starts there gets the whole batch. */
     @Test
     void aLogCanBeginWithinABatchOfItsLeader() throws Exception {
-        PartitionLog origin = plain(leading.store);
+        PartitionLog origin = plain(leaderStore.store);
         origin.append(Batches.of("0", "1", "2", "3"), Origin.CLIENT, 0, false);
         origin.append(Batches.of("4"), Origin.CLIENT, 0, false);
         origin.deleteBefore(2);

@@ -25,7 +25,7 @@ final class PowerLoss {
      * @param copy a copy of the log's directory
      * @return whether that data included acknowledged records
      */
-    boolean strike(Path copy, SegmentedLog log) throws IOException {
+    boolean apply(Path copy, SegmentedLog log) throws IOException {
         long synced = log.flush().syncedOffset();
         boolean lost = false;
         List<Path> segments;
@@ -44,13 +44,13 @@ final class PowerLoss {
             }
             int size = (int) Files.size(segment);
             if (from >= 0 && random.nextInt(6) > 0) {
-                spoil(segment, from, size);
+                corrupt(segment, from, size);
             }
         }
         return lost;
     }
 
-    private void spoil(Path segment, int from, int size) throws IOException {
+    private void corrupt(Path segment, int from, int size) throws IOException {
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             int at = random.nextInt(from, size);
             switch (random.nextInt(3)) {

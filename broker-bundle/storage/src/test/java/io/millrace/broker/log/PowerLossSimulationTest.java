@@ -80,7 +80,7 @@ class PowerLossSimulationTest {
             }
             LogFixture.copy(now, copy);
             for (int i = 0; i < LOGS; i++) {
-                journaledOnly |= new PowerLoss(random).strike(copy.resolve(now.relativize(log(i).folder())), log(i));
+                journaledOnly |= new PowerLoss(random).apply(copy.resolve(now.relativize(log(i).folder())), log(i));
             }
             store.close();
             open(copy);

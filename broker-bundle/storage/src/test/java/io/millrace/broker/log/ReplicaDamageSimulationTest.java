@@ -46,11 +46,11 @@ class ReplicaDamageSimulationTest {
     @Test
     void everyLossIsReportedAndAnIntactLogIsNot(@TempDir Path directory) throws Exception {
         for (long seed = Seed.get(); seed < Seed.get() + Seed.count(25); seed++) {
-            play(seed, directory.resolve(Long.toString(seed)));
+            run(seed, directory.resolve(Long.toString(seed)));
         }
     }
 
-    private static void play(long seed, Path root) throws Exception {
+    private static void run(long seed, Path root) throws Exception {
         SplittableRandom random = new SplittableRandom(seed);
         Path live = root.resolve("live");
         Path crashed = root.resolve("crashed");
@@ -71,18 +71,18 @@ class ReplicaDamageSimulationTest {
         Damage damage = Damage.values()[random.nextInt(Damage.values().length)];
         damage(damage, LogFixture.logFolder(directory), random);
 
-        String what = "seed " + seed + ", " + damage + " in " + directory.getFileName();
+        String description = "seed " + seed + ", " + damage + " in " + directory.getFileName();
         try (LogStore store = LogFixture.open(directory)) {
             boolean lost = store.lostPartitions().contains(PARTITION);
             PartitionLog log = store.create(PARTITION, ID, LogFixture.config(), 0);
             log.follow(log.replica().checkpointedHighWatermark());
             scrub(log);
             if (damage == Damage.NONE) {
-                assertThat(lost).as(what).isFalse();
-                assertThat(store.isAsClosed()).as(what).isEqualTo(directory.equals(live));
+                assertThat(lost).as(description).isFalse();
+                assertThat(store.isAsClosed()).as(description).isEqualTo(directory.equals(live));
             }
             if (!lost && log.replica().damagedFrom().isEmpty()) {
-                assertThat(LogFixture.values(log)).as(what).isEqualTo(values);
+                assertThat(LogFixture.values(log)).as(description).isEqualTo(values);
             }
 
             log.replica().truncateDamage();
@@ -90,20 +90,20 @@ class ReplicaDamageSimulationTest {
                 log.restartAt(values.firstKey());
             }
             copyFromLeader(log, values.lastKey() + 1);
-            assertThat(LogFixture.values(log)).as(what).containsAllEntriesOf(values);
+            assertThat(LogFixture.values(log)).as(description).containsAllEntriesOf(values);
         }
         try (LogStore store = LogFixture.open(directory)) {
-            assertThat(store.lostPartitions()).as("after the repair, " + what).isEmpty();
+            assertThat(store.lostPartitions()).as("after the repair, " + description).isEmpty();
         }
     }
 
     private static void change(LogStore store, SegmentedLog log, SplittableRandom random) {
-        long some = random.nextLong(log.startOffset(), log.endOffset() + 1);
+        long offset = random.nextLong(log.startOffset(), log.endOffset() + 1);
         switch (random.nextInt(6)) {
-            case 0 -> log.truncateTo(some);
+            case 0 -> log.truncateTo(offset);
             case 1 -> {
                 log.follow(log.endOffset());
-                log.deleteBefore(some);
+                log.deleteBefore(offset);
                 store.applyRetention();
             }
             case 2 -> {

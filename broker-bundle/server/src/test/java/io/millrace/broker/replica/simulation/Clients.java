@@ -27,37 +27,37 @@ final class Clients {
         int partition = cluster.random.nextInt(cluster.partitions());
         boolean acksAll = cluster.random.nextInt(4) > 0;
         long record = ++records;
-        toLeader(partition, leading -> leading.produce(record, acksAll));
+        toLeader(partition, leader -> leader.produce(record, acksAll));
         if (!stopped) {
-            cluster.agenda.in(1 + cluster.random.nextInt(50), this::produce);
+            cluster.scheduler.schedule(1 + cluster.random.nextInt(50), this::produce);
         }
     }
 
     private void consume() {
         int partition = cluster.random.nextInt(cluster.partitions());
-        long atLeast = cluster.told(partition).latest();
-        toLeader(partition, leading -> {
-            OptionalLong latest = cluster.defect == Defect.LATEST_OFFSET_TOO_EARLY ? OptionalLong.of(leading.state().highWatermark())
-                    : leading.state().latestOffset();
-            if (leading.serves() && latest.isPresent() && !cluster.quorum.wasHandedOver(partition, leading.state().leaderEpoch())) {
-                cluster.told(partition).latest(latest.getAsLong(), atLeast, "the leader");
+        long atLeast = cluster.history(partition).latest();
+        toLeader(partition, leader -> {
+            OptionalLong latest = cluster.defect == Defect.LATEST_OFFSET_TOO_EARLY ? OptionalLong.of(leader.state().highWatermark())
+                    : leader.state().latestOffset();
+            if (leader.serves() && latest.isPresent() && !cluster.quorum.wasHandedOver(partition, leader.state().leaderEpoch())) {
+                cluster.history(partition).latest(latest.getAsLong(), atLeast, "the leader");
             }
         });
         if (!stopped) {
-            cluster.agenda.in(1 + cluster.random.nextInt(60), this::consume);
+            cluster.scheduler.schedule(1 + cluster.random.nextInt(60), this::consume);
         }
     }
 
-    private void toLeader(int partition, Consumer<Leading> what) {
+    private void toLeader(int partition, Consumer<SimulatedLeader> action) {
         Machine machine = cluster.machines.get(cluster.random.nextInt(cluster.machines.size()));
         if (cluster.random.nextInt(3) > 0 && cluster.state(partition) != null && cluster.state(partition).hasLeader()) {
             machine = cluster.machines.get(cluster.state(partition).leader());
         }
-        Machine asked = machine;
-        cluster.agenda.in(cluster.random.nextInt(3), () -> asked.run(process -> {
-            Leading leading = process.replicas[partition].leading();
-            if (leading != null) {
-                what.accept(leading);
+        Machine target = machine;
+        cluster.scheduler.schedule(cluster.random.nextInt(3), () -> target.run(process -> {
+            SimulatedLeader leader = process.replicas[partition].asLeader();
+            if (leader != null) {
+                action.accept(leader);
             }
         }));
     }

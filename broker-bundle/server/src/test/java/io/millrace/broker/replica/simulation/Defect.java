@@ -11,23 +11,23 @@ enum Defect {
     /** The leader acknowledges as soon as its own disk has the record. */
     LEADER_COMMITS_ALONE,
     /** A leader that proposed an ISR expansion commits without the new member until the change is confirmed. */
-    WISH_NOT_COUNTED,
+    PROPOSED_ISR_NOT_COUNTED,
     /** The controller accepts an ISR change that is based on an older partition epoch. */
     ANY_PARTITION_EPOCH,
     /** A fetch from before a node lost its disk counts for its new registration (KIP-903). */
     ANY_NODE_EPOCH,
     /** A node does not report that its disk was replaced. */
-    LOSS_NOT_TOLD,
+    LOSS_NOT_REPORTED,
     /** Any replica is elected when no complete one is live. */
     UNCLEAN_ELECTION,
     /** The leader commits with fewer replicas than the controller relies on. */
     MIN_ISR_IGNORED,
     /** A follower truncates its log to its high watermark (KIP-101). */
-    CUT_AT_HIGH_WATERMARK,
+    TRUNCATE_TO_HIGH_WATERMARK,
     /** A leader records its leader epoch only with the first record (KAFKA-7415). */
     EPOCH_WITH_FIRST_RECORD,
     /** Truncated records reappear after a power loss, after the records that were written since. */
-    CUT_WITHOUT_MARK,
+    TRUNCATION_NOT_JOURNALED,
     /** A waiting producer is acknowledged when another leader's record at its offset is committed. */
     WAITERS_OUTLIVE_LEADERSHIP,
     /** A node keeps leading without a lease. */

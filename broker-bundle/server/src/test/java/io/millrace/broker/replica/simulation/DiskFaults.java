@@ -36,7 +36,7 @@ final class DiskFaults {
     }
 
     void start() {
-        cluster.agenda.in(50 + random.nextInt(1_500), () -> {
+        cluster.scheduler.schedule(50 + random.nextInt(1_500), () -> {
             if (!stopped) {
                 act(cluster.machines.get(random.nextInt(cluster.machines.size())));
                 start();
@@ -49,7 +49,7 @@ final class DiskFaults {
     }
 
     private void act(Machine machine) {
-        if (!isRepaired() || cluster.quorum.newest().nodes().metadataVersion() < MetadataVersion.UNCLEAN_RECOVERY) {
+        if (!isRepaired() || cluster.quorum.latest().nodes().metadataVersion() < MetadataVersion.UNCLEAN_RECOVERY) {
             return;
         }
         if (backups[machine.id] == null || random.nextInt(4) == 0) {
@@ -60,7 +60,7 @@ final class DiskFaults {
         // The others stop at the same time, a moment before or after, or not at all.
         for (Machine other : cluster.machines) {
             if (other != machine && random.nextInt(4) > 0) {
-                cluster.agenda.in(random.nextBoolean() ? 0 : random.nextInt(300), () -> restart(other, 4_000));
+                cluster.scheduler.schedule(random.nextBoolean() ? 0 : random.nextInt(300), () -> restart(other, 4_000));
             }
         }
         Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
@@ -84,7 +84,7 @@ final class DiskFaults {
             case 1 -> machine.kill();
             default -> machine.losePower();
         }
-        cluster.agenda.in(1 + random.nextInt(within), machine::start);
+        cluster.scheduler.schedule(1 + random.nextInt(within), machine::start);
     }
 
     private void damage(Machine machine, Kind kind) {
@@ -92,10 +92,10 @@ final class DiskFaults {
         SimulatedLog log = machine.logs[partition];
         long offset = random.nextLong(Math.max(1, log.endOffset()));
         cluster.trace(machine.id, "has the disk fault %s (partition %d, offset %d)", kind, partition, offset);
-        machine.isNew = kind != Kind.FLIPPED_BIT;
+        machine.hasUnreportedLoss = kind != Kind.FLIPPED_BIT;
         switch (kind) {
             case RESTORE -> machine.restore(backups[machine.id]);
-            case SHORT_FILE -> log.cut(offset, true);
+            case SHORT_FILE -> log.truncate(offset, true);
             case HOLE -> log.corrupt(offset, true);
             case FLIPPED_BIT -> log.corrupt(offset, false);
             case UNREGISTER -> {
@@ -108,24 +108,24 @@ final class DiskFaults {
 
     private void unregister(Machine machine, Object disk, int attempts) {
         int leader = cluster.quorum.leader();
-        if (attempts == 0 || !machine.isNew || machine.logDir != disk) {
+        if (attempts == 0 || !machine.hasUnreportedLoss || machine.logDir != disk) {
             return;
         }
         if (leader >= 0) {
-            cluster.machines.get(leader).run(process -> process.ask(there -> there.ask(controller -> {
+            cluster.machines.get(leader).run(process -> process.sendToController(active -> active.submit(controller -> {
                 try {
-                    return new Decision(Errors.NONE, Wrong.unregistered(NodeRemoval.of(controller.image(), machine.id), machine.id, cluster.defect));
+                    return new Decision(Errors.NONE, DefectInjection.unregistered(NodeRemoval.of(controller.image(), machine.id), machine.id, cluster.defect));
                 } catch (ApiException _) {
                     return new Decision(Errors.NONE, List.of());
                 }
             }, _ -> {})));
         }
-        cluster.agenda.in(100, () -> unregister(machine, disk, attempts - 1));
+        cluster.scheduler.schedule(100, () -> unregister(machine, disk, attempts - 1));
     }
 
     /** Whether no disk is affected any more. */
     boolean isRepaired() {
-        if (cluster.machines.stream().anyMatch(machine -> machine.isNew)) {
+        if (cluster.machines.stream().anyMatch(machine -> machine.hasUnreportedLoss)) {
             return false;
         }
         for (int partition = 0; affected != null && partition < cluster.partitions(); partition++) {

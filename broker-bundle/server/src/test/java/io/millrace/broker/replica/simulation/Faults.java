@@ -19,11 +19,11 @@ final class Faults {
 
     Faults(SimulatedCluster cluster) {
         this.cluster = cluster;
-        Set<Kind> some = EnumSet.noneOf(Kind.class);
+        Set<Kind> chosen = EnumSet.noneOf(Kind.class);
         for (int kinds = 1 + cluster.random.nextInt(5); kinds > 0; kinds--) {
-            some.add(Kind.values()[cluster.random.nextInt(Kind.values().length)]);
+            chosen.add(Kind.values()[cluster.random.nextInt(Kind.values().length)]);
         }
-        this.kinds = new ArrayList<>(some);
+        this.kinds = new ArrayList<>(chosen);
     }
 
     void start() {
@@ -36,39 +36,39 @@ final class Faults {
     }
 
     private void next() {
-        cluster.agenda.in(50 + cluster.random.nextInt(500), () -> {
+        cluster.scheduler.schedule(50 + cluster.random.nextInt(500), () -> {
             if (!stopped && !kinds.isEmpty()) {
-                play(kinds.get(cluster.random.nextInt(kinds.size())), cluster.machines.get(cluster.random.nextInt(cluster.machines.size())));
+                inject(kinds.get(cluster.random.nextInt(kinds.size())), cluster.machines.get(cluster.random.nextInt(cluster.machines.size())));
                 next();
             }
         });
     }
 
-    private void play(Kind kind, Machine machine) {
+    private void inject(Kind kind, Machine machine) {
         int duration = 50 + cluster.random.nextInt(cluster.random.nextBoolean() ? 400 : 5_000);
         switch (kind) {
             case KILL -> {
                 machine.kill();
-                cluster.agenda.in(duration, machine::start);
+                cluster.scheduler.schedule(duration, machine::start);
                 cluster.mayNoticeDeath(machine);
             }
             case POWER -> {
                 machine.losePower();
-                cluster.agenda.in(duration, machine::start);
+                cluster.scheduler.schedule(duration, machine::start);
             }
-            case POWER_EVERYWHERE -> cluster.machines.forEach(one -> {
-                one.losePower();
-                cluster.agenda.in(cluster.random.nextInt(duration), one::start);
+            case POWER_EVERYWHERE -> cluster.machines.forEach(each -> {
+                each.losePower();
+                cluster.scheduler.schedule(cluster.random.nextInt(duration), each::start);
             });
             case DISK -> {
-                if (isSpare(machine)) {
+                if (mayLoseDisk(machine)) {
                     machine.loseDisk();
-                    cluster.agenda.in(duration, machine::start);
+                    cluster.scheduler.schedule(duration, machine::start);
                 }
             }
             case PAUSE -> {
                 machine.pause(duration);
-                mayHearLate(machine, duration);
+                maybeDelayMetadata(machine, duration);
             }
             case SLOW_DISK -> machine.slowDisk(duration);
             case CUT_ONE_WAY -> cut(machine.id, cluster.random.nextInt(cluster.machines.size()), duration);
@@ -78,38 +78,38 @@ final class Faults {
                     cut(machine.id, other.id, duration);
                     cut(other.id, machine.id, duration);
                 });
-                mayHearLate(machine, duration);
+                maybeDelayMetadata(machine, duration);
             }
-            case LATE_METADATA -> machine.lateMetadata(duration);
+            case LATE_METADATA -> machine.delayMetadata(duration);
             case DISTURB -> {
                 cluster.traceAll("messages are dropped, delayed and duplicated for %d ms", duration);
                 cluster.network.disturb(cluster.random.nextInt(300), cluster.random.nextInt(300));
-                cluster.agenda.in(duration, () -> cluster.network.disturb(0, 0));
+                cluster.scheduler.schedule(duration, () -> cluster.network.disturb(0, 0));
             }
             case OTHER_CONTROLLER -> cluster.quorum.elect();
         }
     }
 
     /** A node that was unreachable may contact the controller before it has caught up on the metadata. */
-    private void mayHearLate(Machine machine, int duration) {
+    private void maybeDelayMetadata(Machine machine, int duration) {
         if (cluster.random.nextInt(4) == 0) {
-            machine.lateMetadata(duration + cluster.random.nextInt(2_000));
+            machine.delayMetadata(duration + cluster.random.nextInt(2_000));
         }
     }
 
     private void cut(int from, int to, int duration) {
         if (from != to) {
             cluster.network.cut(from, to, true);
-            cluster.agenda.in(duration, () -> cluster.network.cut(from, to, false));
+            cluster.scheduler.schedule(duration, () -> cluster.network.cut(from, to, false));
         }
     }
 
     /**
      * Up to {@code min.insync.replicas} - 1 disks may be lost at a time (KIP-966). Nothing survives the loss of all.
      */
-    private boolean isSpare(Machine machine) {
+    private boolean mayLoseDisk(Machine machine) {
         // An operator may leave a single replica, or a single one in sync, at any time.
-        if (cluster.hasOperator() || cluster.hasDiskFaults() || cluster.minIsr() < 2 || cluster.machines.stream().anyMatch(other -> other.isNew)) {
+        if (cluster.hasOperator() || cluster.hasDiskFaults() || cluster.minIsr() < 2 || cluster.machines.stream().anyMatch(other -> other.hasUnreportedLoss)) {
             return false;
         }
         for (int partition = 0; partition < cluster.partitions(); partition++) {

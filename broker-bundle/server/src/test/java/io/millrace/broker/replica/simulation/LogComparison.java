@@ -19,22 +19,22 @@ final class LogComparison {
 
     private LogComparison() {}
 
-    static void start(SimulatedController by, ClusterImage asked, TopicImage topic, int partition) {
-        SimulatedCluster cluster = by.process.cluster;
-        PartitionState state = asked.partition(topic, partition);
+    static void start(SimulatedController active, ClusterImage queried, TopicImage topic, int partition) {
+        SimulatedCluster cluster = active.process.cluster;
+        PartitionState state = queried.partition(topic, partition);
         Map<Integer, ReplicaLogInfo> logs = new HashMap<>();
         for (int node : state.replicas()) {
-            cluster.network.send(by.process.machine, cluster.machines.get(node), there -> there.replicas[partition]
+            cluster.network.send(active.process.machine, cluster.machines.get(node), remote -> remote.replicas[partition]
                     .describe()
-                    .ifPresent(log -> by.process.reply(there, () -> logs.put(node, log))));
+                    .ifPresent(log -> active.process.reply(remote, () -> logs.put(node, log))));
         }
-        by.process.in(WAIT_MS, () -> {
-            Map<Integer, ReplicaLogInfo> answered = Map.copyOf(logs);
-            by.ask(controller -> {
-                ClusterImage now = controller.image();
-                boolean current = now.partition(topic, partition).equals(state)
-                        && state.replicas().stream().allMatch(node -> now.nodes().node(node).equals(asked.nodes().node(node)));
-                return new Decision(Errors.NONE, current ? elect(cluster, now, topic, partition, answered) : List.of());
+        active.process.schedule(WAIT_MS, () -> {
+            Map<Integer, ReplicaLogInfo> responses = Map.copyOf(logs);
+            active.submit(controller -> {
+                ClusterImage latest = controller.image();
+                boolean current = latest.partition(topic, partition).equals(state)
+                        && state.replicas().stream().allMatch(node -> latest.nodes().node(node).equals(queried.nodes().node(node)));
+                return new Decision(Errors.NONE, current ? elect(cluster, latest, topic, partition, responses) : List.of());
             }, _ -> {});
         });
     }

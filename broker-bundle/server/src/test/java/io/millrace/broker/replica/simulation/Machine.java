@@ -11,7 +11,7 @@ final class Machine {
     final int id;
     final SimulatedCluster cluster;
     final SimulatedLog[] logs;
-    Process process;
+    NodeProcess process;
     Uuid logDir;
     /** The epoch of the last registration, as stored in the data directory. */
     long epoch = -1;
@@ -21,10 +21,10 @@ final class Machine {
     /** The index up to which it has applied the metadata. */
     int applied;
     /** Whether its disk was replaced or has lost records, and the controller does not know yet. */
-    boolean isNew;
+    boolean hasUnreportedLoss;
     private long pausedUntil;
     private long slowUntil;
-    private long lateUntil;
+    private long metadataDelayedUntil;
 
     Machine(int id, SimulatedCluster cluster, int partitions) {
         this.id = id;
@@ -37,61 +37,61 @@ final class Machine {
         }
     }
 
-    void run(Consumer<Process> what) {
+    void run(Consumer<NodeProcess> action) {
         if (process != null) {
-            Process now = process;
-            run(now, () -> what.accept(now));
+            NodeProcess current = process;
+            run(current, () -> action.accept(current));
         }
     }
 
     /** Runs the action on that process once it is not paused. Does nothing if the process is dead. */
-    void run(Process of, Runnable what) {
-        if (of != process) {
+    void run(NodeProcess target, Runnable action) {
+        if (target != process) {
             return;
         }
         if (isPaused()) {
-            cluster.agenda.in(pausedUntil - cluster.agenda.now(), () -> run(of, what));
+            cluster.scheduler.schedule(pausedUntil - cluster.scheduler.now(), () -> run(target, action));
         } else {
-            what.run();
+            action.run();
         }
     }
 
     boolean isPaused() {
-        return cluster.agenda.now() < pausedUntil;
+        return cluster.scheduler.now() < pausedUntil;
     }
 
     /** Whether it could respond to a message at once. */
-    boolean isAnswering() {
+    boolean isResponsive() {
         return process != null && !isPaused();
     }
 
     void pause(long duration) {
         cluster.trace(id, "is paused for %d ms", duration);
-        pausedUntil = cluster.agenda.now() + duration;
+        pausedUntil = cluster.scheduler.now() + duration;
     }
 
     void slowDisk(long duration) {
         cluster.trace(id, "has a slow disk for %d ms", duration);
-        slowUntil = cluster.agenda.now() + duration;
+        slowUntil = cluster.scheduler.now() + duration;
     }
 
-    void lateMetadata(long duration) {
+    void delayMetadata(long duration) {
         cluster.trace(id, "receives no metadata for %d ms", duration);
-        lateUntil = cluster.agenda.now() + duration;
+        metadataDelayedUntil = cluster.scheduler.now() + duration;
     }
 
-    boolean hearsMetadata() {
-        return cluster.agenda.now() >= lateUntil;
+    boolean receivesMetadata() {
+        return cluster.scheduler.now() >= metadataDelayedUntil;
     }
 
     long diskDelay() {
-        return 1L + cluster.random.nextInt(cluster.agenda.now() < slowUntil ? 800 : 4);
+        return 1L + cluster.random.nextInt(cluster.scheduler.now() < slowUntil ? 800 : 4);
     }
 
     void heal() {
         pausedUntil = 0;
         slowUntil = 0;
-        lateUntil = 0;
+        metadataDelayedUntil = 0;
         start();
     }
 
@@ -99,7 +99,7 @@ final class Machine {
         if (process == null) {
             hasOldRelease = cluster.startsOldRelease(this);
             directory.open(logs);
-            process = new Process(this);
+            process = new NodeProcess(this);
             cluster.trace(id, "starts with metadata up to %d", applied);
             process.start();
         }
@@ -152,7 +152,7 @@ final class Machine {
         stop();
         for (int partition = 0; partition < logs.length; partition++) {
             if (logs[partition].losePower(cluster.random)) {
-                cluster.told(partition).unwrittenLost();
+                cluster.history(partition).unsyncedLost();
             }
         }
     }
@@ -164,9 +164,9 @@ final class Machine {
             log.clear();
         }
         applied = 0;
-        isNew = true;
+        hasUnreportedLoss = true;
         directory.closeCleanly(logs);
-        if (cluster.defect != Defect.LOSS_NOT_TOLD) {
+        if (cluster.defect != Defect.LOSS_NOT_REPORTED) {
             directory = new DataDirectory(logs.length);
             epoch = -1;
             logDir = cluster.uuid();

@@ -6,30 +6,30 @@ import java.util.function.Consumer;
 /** Delays, duplicates, reorders and drops messages between nodes. A link can be cut in one direction. */
 final class Network {
 
-    private final Agenda agenda;
+    private final Scheduler agenda;
     private final Random random;
     private final boolean[][] cut;
-    private int lostInThousand;
-    private int slowInThousand;
+    private int dropPerMille;
+    private int delayPerMille;
 
-    Network(Agenda agenda, Random random, int nodes) {
+    Network(Scheduler agenda, Random random, int nodes) {
         this.agenda = agenda;
         this.random = random;
         this.cut = new boolean[nodes][nodes];
     }
 
     void disturb(int lost, int slow) {
-        lostInThousand = lost;
-        slowInThousand = slow;
+        dropPerMille = lost;
+        delayPerMille = slow;
     }
 
-    void cut(int from, int to, boolean now) {
-        cut[from][to] = now;
+    void cut(int from, int to, boolean isCut) {
+        cut[from][to] = isCut;
     }
 
     void heal() {
-        for (boolean[] ways : cut) {
-            java.util.Arrays.fill(ways, false);
+        for (boolean[] links : cut) {
+            java.util.Arrays.fill(links, false);
         }
         disturb(0, 0);
     }
@@ -38,23 +38,23 @@ final class Network {
         return !cut[from][to];
     }
 
-    /** @param what runs on whichever process is running when the message arrives */
-    void send(Machine from, Machine to, Consumer<Process> what) {
+    /** @param action runs on whichever process is running when the message arrives */
+    void send(Machine from, Machine to, Consumer<NodeProcess> action) {
         if (from == to) {
-            agenda.in(0, () -> to.run(what));
+            agenda.schedule(0, () -> to.run(action));
             return;
         }
-        if (cut[from.id][to.id] || lostInThousand > 0 && random.nextInt(1000) < lostInThousand) {
+        if (cut[from.id][to.id] || dropPerMille > 0 && random.nextInt(1000) < dropPerMille) {
             return;
         }
-        agenda.in(delay(), () -> to.run(what));
-        if (slowInThousand > 0 && random.nextInt(1000) < slowInThousand) {
-            agenda.in(delay(), () -> to.run(what));
+        agenda.schedule(delay(), () -> to.run(action));
+        if (delayPerMille > 0 && random.nextInt(1000) < delayPerMille) {
+            agenda.schedule(delay(), () -> to.run(action));
         }
     }
 
     private long delay() {
-        boolean slow = slowInThousand > 0 && random.nextInt(1000) < slowInThousand;
+        boolean slow = delayPerMille > 0 && random.nextInt(1000) < delayPerMille;
         return slow ? random.nextInt(3_000) : 1 + random.nextInt(3);
     }
 }

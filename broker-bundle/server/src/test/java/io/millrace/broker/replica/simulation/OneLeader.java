@@ -6,18 +6,18 @@ import java.util.Map;
 /** A leader epoch only ever has one leader, and only one node at a time serves a partition's clients. */
 final class OneLeader implements Invariant {
 
-    private final Map<Integer, Map<Integer, Process>> byEpoch = new HashMap<>();
+    private final Map<Integer, Map<Integer, NodeProcess>> byEpoch = new HashMap<>();
 
     @Override
     public void check(SimulatedCluster cluster, int partition) {
-        Process serving = null;
+        NodeProcess serving = null;
         for (Machine machine : cluster.machines) {
-            Leading leading = machine.process == null ? null : machine.process.replicas[partition].leading();
+            SimulatedLeader leading = machine.process == null ? null : machine.process.replicas[partition].asLeader();
             if (leading == null) {
                 continue;
             }
             int epoch = leading.state().leaderEpoch();
-            Process before = byEpoch.computeIfAbsent(partition, _ -> new HashMap<>()).putIfAbsent(epoch, machine.process);
+            NodeProcess before = byEpoch.computeIfAbsent(partition, _ -> new HashMap<>()).putIfAbsent(epoch, machine.process);
             if (before != null && before != machine.process) {
                 throw new Violation("partition " + partition + ": " + machine + " leads in epoch " + epoch + ", in which " + before.machine + " has led");
             }

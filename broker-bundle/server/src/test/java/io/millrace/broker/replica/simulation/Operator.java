@@ -65,7 +65,7 @@ final class Operator {
         }
         int index = random.nextInt(cluster.partitions());
         List<Integer> target = someNodes();
-        Map<String, String> config = Map.of(Replication.MIN_ISR, Integer.toString(Math.max(least(2), 1 + random.nextInt(3))));
+        Map<String, String> config = Map.of(Replication.MIN_ISR, Integer.toString(Math.max(minReplicas(2), 1 + random.nextInt(3))));
         submit(switch (throttled ? 0 : random.nextInt(6)) {
             case 0, 1 -> (image, topic) -> set(topic, index, Reassignment.begin(image, topic, index, target));
             case 2 -> (image, topic) -> cancel(image, topic, index);
@@ -74,7 +74,7 @@ final class Operator {
             case 4 -> (_, topic) -> List.of(new MetadataRecord.TopicConfigured(topic.id(), Map.of()));
             default -> (_, topic) -> List.of(new MetadataRecord.TopicConfigured(topic.id(), config));
         });
-        cluster.agenda.in(1 + random.nextInt(throttled ? 9_000 : random.nextBoolean() ? 100 : 1_000), this::act);
+        cluster.scheduler.schedule(1 + random.nextInt(throttled ? 9_000 : random.nextBoolean() ? 100 : 1_000), this::act);
     }
 
     /** An operator who sees that a partition has gone offline during a reassignment is likely to cancel it. */
@@ -86,12 +86,12 @@ final class Operator {
         if (!cluster.state(index).hasLeader()) {
             submit((image, topic) -> cancel(image, topic, index));
         }
-        cluster.agenda.in(1 + random.nextInt(200), this::cancelIfOffline);
+        cluster.scheduler.schedule(1 + random.nextInt(200), this::cancelIfOffline);
     }
 
     private List<MetadataRecord> cancel(ClusterImage image, TopicImage topic, int index) {
-        boolean underWay = Reassignment.isInProgress(image.partition(topic, index));
-        return underWay ? set(topic, index, cancelled(image, topic, index)) : List.of();
+        boolean inProgress = Reassignment.isInProgress(image.partition(topic, index));
+        return inProgress ? set(topic, index, cancelled(image, topic, index)) : List.of();
     }
 
     private PartitionState cancelled(ClusterImage image, TopicImage topic, int index) {
@@ -99,28 +99,28 @@ final class Operator {
             return Reassignment.cancelled(image, topic, index);
         }
         PartitionState state = image.partition(topic, index);
-        List<Integer> stay = state.replicas().stream()
+        List<Integer> remaining = state.replicas().stream()
                 .filter(node -> !state.adding().contains(node) || node == state.leader())
                 .toList();
-        return new PartitionState(stay, List.of(), List.of(), state.isr().stream().filter(stay::contains).toList(),
-                state.elr().stream().filter(stay::contains).toList(), state.leader(), state.leaderEpoch(),
+        return new PartitionState(remaining, List.of(), List.of(), state.isr().stream().filter(remaining::contains).toList(),
+                state.elr().stream().filter(remaining::contains).toList(), state.leader(), state.leaderEpoch(),
                 state.partitionEpoch() + 1);
     }
 
     /** The controller's part, which continues after the operator has stopped. */
     private void completeReassignments() {
         submit((image, _) -> Reassignment.completed(image));
-        cluster.agenda.in(throttled ? 8_000 : 100, this::completeReassignments);
+        cluster.scheduler.schedule(throttled ? 8_000 : 100, this::completeReassignments);
     }
 
     private List<Integer> someNodes() {
         List<Integer> nodes = new ArrayList<>(cluster.machines.stream().map(machine -> machine.id).toList());
         Collections.shuffle(nodes, random);
-        return List.copyOf(nodes.subList(0, Math.max(least(SimulatedCluster.REPLICAS), 1 + random.nextInt(3))));
+        return List.copyOf(nodes.subList(0, Math.max(minReplicas(SimulatedCluster.REPLICAS), 1 + random.nextInt(3))));
     }
 
     /** Where disks fail, the operator keeps enough replicas for that. */
-    private int least(int withDiskFaults) {
+    private int minReplicas(int withDiskFaults) {
         return cluster.hasDiskFaults() ? withDiskFaults : 1;
     }
 
@@ -130,7 +130,7 @@ final class Operator {
 
     private void submit(BiFunction<ClusterImage, TopicImage, List<MetadataRecord>> change) {
         if (cluster.quorum.leader() >= 0) {
-            cluster.machines.get(cluster.quorum.leader()).run(process -> process.ask(there -> there.ask(controller -> {
+            cluster.machines.get(cluster.quorum.leader()).run(process -> process.sendToController(active -> active.submit(controller -> {
                 ClusterImage image = controller.image();
                 return new Decision(Errors.NONE, change.apply(image, image.topic(SimulatedCluster.TOPIC).orElseThrow()));
             }, _ -> {})));

@@ -6,7 +6,7 @@ import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.control.ReplicaLogInfo;
 import io.millrace.broker.metadata.ClusterImage;
 import io.millrace.broker.metadata.PartitionState;
-import io.millrace.broker.replica.Assigned;
+import io.millrace.broker.replica.PartitionAssignment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,27 +16,27 @@ import org.apache.kafka.common.protocol.Errors;
 final class Replica {
 
     /** Small, so that an empty replica needs time to catch up. */
-    private static final int RECORDS_AT_ONCE = 3;
+    private static final int MAX_FETCH_RECORDS = 3;
 
-    final Process process;
+    final NodeProcess process;
     final int partition;
     final SimulatedLog log;
     private final SimulatedCluster cluster;
     private int leaderEpoch = -1;
     /** At first it may have a log from before the start. */
     private boolean isReplica = true;
-    private Leading leading;
-    private Following following;
+    private SimulatedLeader asLeader;
+    private SimulatedFollower asFollower;
     private boolean isOffline;
     /** Whether this process knows that the log has a corrupt record. */
     private boolean isDamaged;
-    private long withdrawAt;
+    private long nextLeaveIsrAt;
     /** Whether another sync was requested while the disk was busy. */
-    private boolean again;
+    private boolean syncAgain;
     /** The producers that were still waiting when this node last led. A correct leader has failed them. */
-    private List<Leading.Producer> left = List.of();
+    private List<SimulatedLeader.Producer> staleProducers = List.of();
 
-    Replica(Process process, int partition) {
+    Replica(NodeProcess process, int partition) {
         this.process = process;
         this.partition = partition;
         this.cluster = process.cluster;
@@ -45,35 +45,35 @@ final class Replica {
     }
 
     /** Null unless this node leads the partition, as far as it knows. */
-    Leading leading() {
-        return leading;
+    SimulatedLeader asLeader() {
+        return asLeader;
     }
 
     /** Null unless it follows. */
-    Following following() {
-        return following;
+    SimulatedFollower asFollower() {
+        return asFollower;
     }
 
-    void follow(ClusterImage image) {
+    void applyImage(ClusterImage image) {
         image.topic(SimulatedCluster.TOPIC).ifPresent(topic -> {
-            Assigned next = Assigned.of(image, topic, partition);
+            PartitionAssignment next = PartitionAssignment.of(image, topic, partition);
             boolean wasReplica = isReplica;
             isReplica = next.state().replicas().contains(process.machine.id);
             if (!isReplica) {
                 leave(wasReplica);
             } else if (next.state().leaderEpoch() != leaderEpoch) {
-                become(next);
-            } else if (leading != null) {
-                leading.follow(next);
+                changeRole(next);
+            } else if (asLeader != null) {
+                asLeader.update(next);
             }
         });
     }
 
     /** A node deletes the log of a partition that is not assigned to it. */
     private void leave(boolean wasReplica) {
-        left = leading == null ? left : leading.end();
-        leading = null;
-        following = null;
+        staleProducers = asLeader == null ? staleProducers : asLeader.end();
+        asLeader = null;
+        asFollower = null;
         leaderEpoch = -1;
         isOffline = false;
         isDamaged = false;
@@ -85,13 +85,13 @@ final class Replica {
         }
     }
 
-    private void become(Assigned next) {
+    private void changeRole(PartitionAssignment next) {
         PartitionState state = next.state();
         leaderEpoch = state.leaderEpoch();
         long known = highWatermark();
-        left = leading == null ? left : leading.end();
-        leading = null;
-        following = null;
+        staleProducers = asLeader == null ? staleProducers : asLeader.end();
+        asLeader = null;
+        asFollower = null;
         int self = process.machine.id;
         isOffline = !state.hasLeader();
         if (isOffline) {
@@ -99,9 +99,9 @@ final class Replica {
         }
         if (state.leader() == self && next.nodes().isLive(self, process.epoch())) {
             cluster.trace(self, "leads %d in epoch %d from %d on", partition, leaderEpoch, log.endOffset());
-            leading = new Leading(this, next, known);
+            asLeader = new SimulatedLeader(this, next, known);
             if (cluster.defect == Defect.WAITERS_OUTLIVE_LEADERSHIP) {
-                left.forEach(leading::waitOn);
+                staleProducers.forEach(asLeader::waitOn);
             }
         } else if (state.hasLeader() && state.leader() != self && state.replicas().contains(self)) {
             if (isDamaged && !state.presumedComplete().contains(self)) {
@@ -109,7 +109,7 @@ final class Replica {
                 known = Math.min(known, log.endOffset());
             }
             cluster.trace(self, "follows %d in %d in epoch %d with %d records", state.leader(), partition, leaderEpoch, log.endOffset());
-            following = new Following(this, cluster.machines.get(state.leader()), leaderEpoch, known);
+            asFollower = new SimulatedFollower(this, cluster.machines.get(state.leader()), leaderEpoch, known);
         }
         cluster.touch(partition);
     }
@@ -117,13 +117,13 @@ final class Replica {
     private void truncateDamage() {
         if (log.isCorrupt()) {
             cluster.trace(process.machine.id, "truncates its damaged log of %d to %d", partition, log.corruptOffset());
-            cut(log.corruptOffset(), true);
+            truncate(log.corruptOffset(), true);
         }
         isDamaged = false;
     }
 
-    void cut(long offset, boolean marked) {
-        log.cut(offset, marked);
+    void truncate(long offset, boolean journaled) {
+        log.truncate(offset, journaled);
         process.machine.directory.checkpoint(partition, log);
     }
 
@@ -132,20 +132,20 @@ final class Replica {
         return isOffline && log.journaledEnd() == log.endOffset() ? Optional.of(log.describe(leaderEpoch, isDamaged)) : Optional.empty();
     }
 
-    private void withdraw() {
+    private void leaveIsr() {
         int self = process.machine.id;
-        if (cluster.defect == Defect.REPAIRED_WHILE_IN_SYNC && following != null) {
+        if (cluster.defect == Defect.REPAIRED_WHILE_IN_SYNC && asFollower != null) {
             truncateDamage();
             cluster.touch(partition);
             return;
         }
-        withdrawAt = cluster.agenda.now() + 500;
-        process.ask(there -> there.ask(controller -> new Decision(Errors.NONE, process != process.machine.process || !isDamaged ? List.of()
+        nextLeaveIsrAt = cluster.scheduler.now() + 500;
+        process.sendToController(active -> active.submit(controller -> new Decision(Errors.NONE, process != process.machine.process || !isDamaged ? List.of()
                 : DiskFailure.onLogDamage(controller.image(), controller.image().topic(SimulatedCluster.TOPIC).orElseThrow(), partition, self)), _ -> { }));
     }
 
     private long highWatermark() {
-        long known = leading != null ? leading.state().highWatermark() : following != null ? following.highWatermark() : log.highWatermark();
+        long known = asLeader != null ? asLeader.state().highWatermark() : asFollower != null ? asFollower.highWatermark() : log.highWatermark();
         log.checkpoint(known);
         return known;
     }
@@ -153,11 +153,11 @@ final class Replica {
     /**
      * Injects the defect that acknowledges a stale producer once its offset is committed, whichever record is there.
      */
-    void tellLeft(long highWatermark) {
+    void acknowledgeStale(long highWatermark) {
         if (cluster.defect == Defect.WAITERS_OUTLIVE_LEADERSHIP) {
-            left.stream().filter(producer -> producer.offset() <= highWatermark)
-                    .forEach(producer -> cluster.told(partition).acknowledged(producer.offset() - 1, producer.record()));
-            left = left.stream().filter(producer -> producer.offset() > highWatermark).toList();
+            staleProducers.stream().filter(producer -> producer.offset() <= highWatermark)
+                    .forEach(producer -> cluster.history(partition).acknowledged(producer.offset() - 1, producer.record()));
+            staleProducers = staleProducers.stream().filter(producer -> producer.offset() > highWatermark).toList();
         }
     }
 
@@ -169,56 +169,56 @@ final class Replica {
             // The scrubber.
             isDamaged = log.isCorrupt() && cluster.defect != Defect.DAMAGE_IGNORED;
         }
-        if (isDamaged && leaderEpoch >= 0 && cluster.agenda.now() >= withdrawAt) {
-            withdraw();
+        if (isDamaged && leaderEpoch >= 0 && cluster.scheduler.now() >= nextLeaveIsrAt) {
+            leaveIsr();
         }
-        if (leading != null) {
-            leading.tick();
-        } else if (following != null) {
-            following.tick();
+        if (asLeader != null) {
+            asLeader.tick();
+        } else if (asFollower != null) {
+            asFollower.tick();
         }
     }
 
     /** Writes everything to stable storage. */
     void journal() {
         int started = log.startWriting();
-        again = started < 0;
+        syncAgain = started < 0;
         if (started >= 0) {
-            process.in(process.machine.diskDelay(), () -> {
+            process.schedule(process.machine.diskDelay(), () -> {
                 log.written(started);
                 cluster.touch(partition);
-                if (again) {
+                if (syncAgain) {
                     journal();
                 }
-                if (leading != null) {
-                    leading.journaled();
-                } else if (following != null) {
-                    following.journaled();
+                if (asLeader != null) {
+                    asLeader.journaled();
+                } else if (asFollower != null) {
+                    asFollower.journaled();
                 }
             });
         }
     }
 
     /** Sends an ISR change to the controller and handles the response. */
-    void ask(IsrChangeRequest wish) {
-        process.in(500, () -> answered(wish, Errors.REQUEST_TIMED_OUT));
-        IsrChangeRequest asked = cluster.defect == Defect.ANY_NODE_EPOCH ? null : wish;
-        process.ask(there -> there.ask(controller -> {
-            IsrChangeRequest now = asked != null ? asked : Wrong.withNodeEpochs(wish, controller.image());
-            return controller.alterIsr(cluster.defect == Defect.ANY_PARTITION_EPOCH ? Wrong.withPartitionEpoch(now, controller.image()) : now);
-        }, decision -> process.reply(there.process, () -> answered(wish, decision.error()))));
+    void requestIsrChange(IsrChangeRequest request) {
+        process.schedule(500, () -> onIsrChangeResponse(request, Errors.REQUEST_TIMED_OUT));
+        IsrChangeRequest unchanged = cluster.defect == Defect.ANY_NODE_EPOCH ? null : request;
+        process.sendToController(active -> active.submit(controller -> {
+            IsrChangeRequest effective = unchanged != null ? unchanged : DefectInjection.withNodeEpochs(request, controller.image());
+            return controller.alterIsr(cluster.defect == Defect.ANY_PARTITION_EPOCH ? DefectInjection.withPartitionEpoch(effective, controller.image()) : effective);
+        }, decision -> process.reply(active.process, () -> onIsrChangeResponse(request, decision.error()))));
     }
 
-    private void answered(IsrChangeRequest wish, Errors error) {
-        if (leading != null) {
-            leading.answered(wish, error);
+    private void onIsrChangeResponse(IsrChangeRequest request, Errors error) {
+        if (asLeader != null) {
+            asLeader.onIsrChangeResponse(request, error);
         }
     }
 
     /** Returns a few records from that offset on. */
     List<long[]> read(long offset) {
         List<long[]> records = new ArrayList<>();
-        for (long at = offset; at < Math.min(log.endOffset(), offset + RECORDS_AT_ONCE); at++) {
+        for (long at = offset; at < Math.min(log.endOffset(), offset + MAX_FETCH_RECORDS); at++) {
             if (at == log.corruptOffset()) {
                 isDamaged = cluster.defect != Defect.DAMAGE_IGNORED;
                 break;

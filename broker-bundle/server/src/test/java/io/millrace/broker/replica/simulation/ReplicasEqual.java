@@ -14,19 +14,19 @@ final class ReplicasEqual implements Invariant {
         for (Machine machine : cluster.machines) {
             if (machine.process != null) {
                 Replica replica = machine.process.replicas[partition];
-                if (replica.leading() != null) {
-                    compare(cluster, replica, replica.leading(), replica.leading().state().leaderEpoch(), replica.leading().state().highWatermark());
-                } else if (replica.following() != null) {
-                    compare(cluster, replica, replica.following(), replica.following().leaderEpoch(), replica.following().readable().orElse(0));
+                if (replica.asLeader() != null) {
+                    compare(cluster, replica, replica.asLeader(), replica.asLeader().state().leaderEpoch(), replica.asLeader().state().highWatermark());
+                } else if (replica.asFollower() != null) {
+                    compare(cluster, replica, replica.asFollower(), replica.asFollower().leaderEpoch(), replica.asFollower().readable().orElse(0));
                 }
             }
         }
         // This follows all comparisons: a record that is committed now was not yet when it replaced a lost one.
         for (Machine machine : cluster.machines) {
-            Leading leading = machine.process == null ? null : machine.process.replicas[partition].leading();
+            SimulatedLeader leading = machine.process == null ? null : machine.process.replicas[partition].asLeader();
             // The last records of a leader that has handed over are compared only when its successor exposes them.
             if (leading != null && !cluster.quorum.wasHandedOver(partition, leading.state().leaderEpoch())) {
-                cluster.told(partition).committed(leading.state().committed());
+                cluster.history(partition).committed(leading.state().committed());
             }
         }
     }
@@ -35,7 +35,7 @@ final class ReplicasEqual implements Invariant {
         boolean isNewest = leaderEpoch == cluster.state(replica.partition).leaderEpoch();
         long from = compared.getOrDefault(role, 0L);
         for (long offset = from; offset < highWatermark; offset++) {
-            cluster.told(replica.partition).visible(offset, replica.log.record(offset), isNewest, replica.process.machine.toString());
+            cluster.history(replica.partition).visible(offset, replica.log.record(offset), isNewest, replica.process.machine.toString());
         }
         if (highWatermark > from) {
             compared.put(role, highWatermark);

@@ -15,7 +15,7 @@ public final class ReplicationSimulation {
     }
 
     /** @return the violation, if there was one */
-    static Optional<Violation> play(long seed, Defect defect, List<String> trace) {
+    static Optional<Violation> run(long seed, Defect defect, List<String> trace) {
         try {
             new SimulatedCluster(seed, defect, trace).run();
             return Optional.empty();
@@ -25,25 +25,25 @@ public final class ReplicationSimulation {
     }
 
     public static void main(String[] arguments) {
-        boolean one = arguments[0].equals("seed");
-        Defect defect = arguments.length > (one ? 2 : 1) ? Defect.valueOf(arguments[one ? 2 : 1]) : Defect.NONE;
-        if (one) {
+        boolean isSingleSeed = arguments[0].equals("seed");
+        Defect defect = arguments.length > (isSingleSeed ? 2 : 1) ? Defect.valueOf(arguments[isSingleSeed ? 2 : 1]) : Defect.NONE;
+        if (isSingleSeed) {
             List<String> trace = new ArrayList<>();
-            Optional<Violation> violation = play(Long.parseLong(arguments[1]), defect, trace);
+            Optional<Violation> violation = run(Long.parseLong(arguments[1]), defect, trace);
             trace.forEach(System.out::println);
             System.out.println(violation.map(Throwable::getMessage).orElse("no violation"));
             return;
         }
         long first = Seed.get();
         int found = 0;
-        long began = System.nanoTime();
+        long start = System.nanoTime();
         for (long seed = first; seed < first + Integer.parseInt(arguments[0]); seed++) {
-            Optional<Violation> violation = play(seed, defect, null);
+            Optional<Violation> violation = run(seed, defect, null);
             if (violation.isPresent()) {
                 found++;
                 System.out.println("seed " + seed + ": " + violation.get().getMessage());
             }
         }
-        System.out.printf("%d of %s seeds from %d on failed, %d s%n", found, arguments[0], first, (System.nanoTime() - began) / 1_000_000_000);
+        System.out.printf("%d of %s seeds from %d on failed, %d s%n", found, arguments[0], first, (System.nanoTime() - start) / 1_000_000_000);
     }
 }

@@ -26,10 +26,10 @@ class ReplicationSimulationTest {
     private final long first = Seed.get();
 
     @Test
-    void whatIsAcknowledgedStaysAndReplicasBecomeEqual() {
-        LongStream.range(first, first + SEEDS).parallel().filter(seed -> ReplicationSimulation.play(seed, Defect.NONE, null).isPresent()).findFirst().ifPresent(seed -> {
+    void acknowledgedRecordsSurviveAndReplicasConverge() {
+        LongStream.range(first, first + SEEDS).parallel().filter(seed -> ReplicationSimulation.run(seed, Defect.NONE, null).isPresent()).findFirst().ifPresent(seed -> {
             List<String> events = new ArrayList<>();
-            Optional<Violation> violation = ReplicationSimulation.play(seed, Defect.NONE, events);
+            Optional<Violation> violation = ReplicationSimulation.run(seed, Defect.NONE, events);
             assertThat(violation).as("seed %d, after %s", seed, String.join("\n", events.subList(Math.max(0, events.size() - LAST_EVENTS), events.size()))).isEmpty();
         });
     }
@@ -43,15 +43,15 @@ class ReplicationSimulationTest {
     @Tag(Suite.SEARCH)
     void everyDefectIsFound(Defect defect) {
         int within = Defect.RARE.contains(defect) ? 10_000 : 1_000;
-        assertThat(LongStream.range(0, within).parallel().anyMatch(seed -> ReplicationSimulation.play(seed, defect, null).isPresent())).isTrue();
+        assertThat(LongStream.range(0, within).parallel().anyMatch(seed -> ReplicationSimulation.run(seed, defect, null).isPresent())).isTrue();
     }
 
     @Test
-    void aSeedAlwaysMakesTheSameStory() {
+    void aSeedAlwaysProducesTheSameTrace() {
         List<String> once = new ArrayList<>();
         List<String> again = new ArrayList<>();
-        ReplicationSimulation.play(first, Defect.NONE, once);
-        ReplicationSimulation.play(first, Defect.NONE, again);
+        ReplicationSimulation.run(first, Defect.NONE, once);
+        ReplicationSimulation.run(first, Defect.NONE, again);
         assertThat(once).hasSizeGreaterThan(LAST_EVENTS).isEqualTo(again);
     }
 }

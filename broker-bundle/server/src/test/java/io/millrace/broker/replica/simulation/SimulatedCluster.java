@@ -19,21 +19,21 @@ final class SimulatedCluster {
 
     static final String TOPIC = "orders";
     static final int REPLICAS = 3;
-    private static final long TROUBLE_MS = 12_000;
+    private static final long FAULT_PHASE_MS = 12_000;
     private static final long RECOVERY_MS = 25_000;
 
-    final Agenda agenda = new Agenda();
+    final Scheduler scheduler = new Scheduler();
     final Random random;
     final Defect defect;
     final Network network;
     final SimulatedQuorum quorum;
     final List<Machine> machines = new ArrayList<>();
     /** {@code replica.lag.time.max.ms}. Messages can be delayed for longer than this. */
-    final long lagLimit;
+    final long maxLagMs;
     private final List<String> trace;
-    private final List<Told> told = new ArrayList<>();
-    private final List<Invariant> invariants = List.of(new AcknowledgedIsKept(), new LeaderInIsr(), new OneLeader(), new ReplicasEqual(),
-            new EpochsRise(), new HighWatermarkRises());
+    private final List<ClientHistory> histories = new ArrayList<>();
+    private final List<Invariant> invariants = List.of(new NoAcknowledgedLoss(), new LeaderInIsr(), new OneLeader(), new ReplicasEqual(),
+            new MonotonicEpochs(), new MonotonicHighWatermark());
     private final Clients clients = new Clients(this);
     private final int minIsr;
     /** Null in runs without one. */
@@ -42,7 +42,7 @@ final class SimulatedCluster {
     private DiskFaults diskFaults;
     /** Whether nodes start with an old release, and are upgraded and rolled back at random. */
     private final boolean mixedReleases;
-    private final Random other;
+    private final Random faultRandom;
     private int touched;
     private boolean quiet = true;
 
@@ -55,22 +55,22 @@ final class SimulatedCluster {
         int nodes = random.nextInt(4) == 0 ? 5 : 3;
         int partitions = 1 + random.nextInt(2);
         this.minIsr = 1 + random.nextInt(2);
-        this.lagLimit = 300L + random.nextInt(1_000);
+        this.maxLagMs = 300L + random.nextInt(1_000);
         // The operator has its own generator, so that it does not affect runs without one.
         this.operator = seed % 2 == 0 ? null : new Operator(this, new Random(new SplittableRandom(seed).nextLong()));
-        this.other = new Random(new SplittableRandom(~seed).nextLong());
-        this.mixedReleases = other.nextInt(5) == 0;
-        this.network = new Network(agenda, random, nodes);
+        this.faultRandom = new Random(new SplittableRandom(~seed).nextLong());
+        this.mixedReleases = faultRandom.nextInt(5) == 0;
+        this.network = new Network(scheduler, random, nodes);
         this.quorum = new SimulatedQuorum(this);
         for (int partition = 0; partition < partitions; partition++) {
-            told.add(new Told(partition));
+            histories.add(new ClientHistory(partition));
         }
         for (int id = 0; id < nodes; id++) {
             machines.add(new Machine(id, this, partitions));
         }
         // With a single in-sync replica, a single disk fault loses records.
-        if (minIsr > 1 && other.nextInt(4) > 0) {
-            diskFaults = new DiskFaults(this, other);
+        if (minIsr > 1 && faultRandom.nextInt(4) > 0) {
+            diskFaults = new DiskFaults(this, faultRandom);
         }
     }
 
@@ -79,9 +79,9 @@ final class SimulatedCluster {
         machines.forEach(Machine::start);
         quorum.elect();
         quorum.check();
-        until(() -> quorum.newest().nodes().live().size() == machines.size(), "all nodes are live");
+        runUntil(() -> quorum.latest().nodes().live().size() == machines.size(), "all nodes are live");
         createTopic();
-        until(() -> state(0) != null, "the topic exists");
+        runUntil(() -> state(0) != null, "the topic exists");
         quiet = false;
         Faults faults = new Faults(this);
         clients.start();
@@ -92,7 +92,7 @@ final class SimulatedCluster {
         if (diskFaults != null) {
             diskFaults.start();
         }
-        long end = agenda.now() + TROUBLE_MS;
+        long end = scheduler.now() + FAULT_PHASE_MS;
         while (step(end)) { }
         traceAll("no more faults");
         faults.stop();
@@ -105,14 +105,14 @@ final class SimulatedCluster {
         quiet = true;
         network.heal();
         machines.forEach(Machine::heal);
-        long written = agenda.now() + 1_000;
+        long written = scheduler.now() + 1_000;
         while (step(written)) { }
         clients.stop();
-        until(this::isConverged, "all replicas are equal and in sync");
+        runUntil(this::isConverged, "all replicas are equal and in sync");
     }
 
     private void createTopic() {
-        ClusterImage image = quorum.newest();
+        ClusterImage image = quorum.latest();
         Uuid id = uuid();
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new MetadataRecord.TopicCreated(id, TOPIC, partitions(), 0, Map.of("min.insync.replicas", Integer.toString(minIsr))));
@@ -121,11 +121,11 @@ final class SimulatedCluster {
         for (int partition = 0; partition < partitions(); partition++) {
             records.add(new MetadataRecord.PartitionSet(id, partition, placed.get(partition)));
         }
-        machines.get(quorum.leader()).process.ask(controller -> controller.ask(_ -> new Decision(Errors.NONE, records), _ -> { }));
+        machines.get(quorum.leader()).process.sendToController(controller -> controller.submit(_ -> new Decision(Errors.NONE, records), _ -> { }));
     }
 
-    private void until(java.util.function.BooleanSupplier reached, String what) {
-        long end = agenda.now() + RECOVERY_MS;
+    private void runUntil(java.util.function.BooleanSupplier reached, String what) {
+        long end = scheduler.now() + RECOVERY_MS;
         while (!reached.getAsBoolean()) {
             if (!step(end)) {
                 throw new Violation("after " + RECOVERY_MS + " ms without faults, this is still not true: " + what + ": " + describe());
@@ -134,7 +134,7 @@ final class SimulatedCluster {
     }
 
     private boolean step(long until) {
-        boolean more = agenda.next(until);
+        boolean more = scheduler.runNext(until);
         for (int partition = 0; touched != 0; partition++, touched >>>= 1) {
             if ((touched & 1) != 0) {
                 for (Invariant invariant : invariants) {
@@ -160,8 +160,8 @@ final class SimulatedCluster {
                     return false;
                 }
                 Replica replica = machines.get(node).process.replicas[partition];
-                long high = replica.leading() != null ? replica.leading().state().highWatermark() : replica.following() != null ? replica.following().highWatermark() : -1;
-                if (high != first.endOffset() || replica.log.endOffset() != high) {
+                long highWatermark = replica.asLeader() != null ? replica.asLeader().state().highWatermark() : replica.asFollower() != null ? replica.asFollower().highWatermark() : -1;
+                if (highWatermark != first.endOffset() || replica.log.endOffset() != highWatermark) {
                     return false;
                 }
             }
@@ -170,7 +170,7 @@ final class SimulatedCluster {
     }
 
     private String describe() {
-        StringBuilder all = new StringBuilder("live " + quorum.newest().nodes().live());
+        StringBuilder all = new StringBuilder("live " + quorum.latest().nodes().live());
         for (int partition = 0; partition < partitions(); partition++) {
             all.append("; ").append(state(partition));
             for (Machine machine : machines) {
@@ -190,8 +190,8 @@ final class SimulatedCluster {
 
     /** Chooses the release that a node starts with. There are no rollbacks once the faults have stopped. */
     boolean startsOldRelease(Machine machine) {
-        boolean first = agenda.now() == 0;
-        return mixedReleases && (first ? machine.id > 0 && other.nextBoolean() || machine.id == 1 : !quiet && other.nextInt(4) == 0 && !machine.isNew);
+        boolean first = scheduler.now() == 0;
+        return mixedReleases && (first ? machine.id > 0 && faultRandom.nextBoolean() || machine.id == 1 : !quiet && faultRandom.nextInt(4) == 0 && !machine.hasUnreportedLoss);
     }
 
     int minIsr() {
@@ -199,16 +199,16 @@ final class SimulatedCluster {
     }
 
     int partitions() {
-        return told.size();
+        return histories.size();
     }
 
-    Told told(int partition) {
-        return told.get(partition);
+    ClientHistory history(int partition) {
+        return histories.get(partition);
     }
 
     /** Returns the partition's state in the latest metadata; null before the topic exists. */
     PartitionState state(int partition) {
-        ClusterImage newest = quorum.newest();
+        ClusterImage newest = quorum.latest();
         return newest.topic(TOPIC).map(topic -> newest.partition(topic, partition)).orElse(null);
     }
 
@@ -235,9 +235,9 @@ final class SimulatedCluster {
     void mayNoticeDeath(Machine dead) {
         long epoch = dead.epoch;
         if (random.nextBoolean() && quorum.leader() >= 0 && quorum.leader() != dead.id) {
-            agenda.in(2, () -> {
+            scheduler.schedule(2, () -> {
                 if (dead.process == null && quorum.leader() >= 0) {
-                    machines.get(quorum.leader()).run(process -> process.ask(controller -> controller.ask(decides -> decides.fenceBroker(dead.id, epoch), _ -> { })));
+                    machines.get(quorum.leader()).run(process -> process.sendToController(controller -> controller.submit(active -> active.fenceBroker(dead.id, epoch), _ -> { })));
                 }
             });
         }
@@ -249,13 +249,13 @@ final class SimulatedCluster {
 
     void trace(int node, String what, Object... values) {
         if (trace != null) {
-            trace.add(String.format("%7d node %d ", agenda.now(), node) + String.format(what, values));
+            trace.add(String.format("%7d node %d ", scheduler.now(), node) + String.format(what, values));
         }
     }
 
     void traceAll(String what, Object... values) {
         if (trace != null) {
-            trace.add(String.format("%7d        ", agenda.now()) + String.format(what, values));
+            trace.add(String.format("%7d        ", scheduler.now()) + String.format(what, values));
         }
     }
 }

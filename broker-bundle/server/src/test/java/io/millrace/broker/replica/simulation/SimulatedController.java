@@ -22,45 +22,45 @@ import org.apache.kafka.common.protocol.Errors;
 /** Drives a {@link Controller}. Each decision is committed before the next one is made. */
 final class SimulatedController {
 
-    private record Request(Function<Controller, Decision> question, Consumer<Decision> answer) {
+    private record Request(Function<Controller, Decision> decide, Consumer<Decision> callback) {
     }
 
-    final Process process;
+    final NodeProcess process;
     final int term;
     private final SimulatedCluster cluster;
-    private final Deque<Request> waiting = new ArrayDeque<>();
+    private final Deque<Request> queue = new ArrayDeque<>();
     private final Controller controller;
     private boolean busy;
     private ClusterImage maintained;
 
-    SimulatedController(Process process, int term) {
+    SimulatedController(NodeProcess process, int term) {
         this.process = process;
         this.term = term;
         this.cluster = process.machine.cluster;
         SimulatedQuorum quorum = cluster.quorum;
-        this.controller = new Controller(quorum.newest(), quorum.index(), LeaseTimes.DEFAULT, cluster.agenda.now());
-        process.in(50, this::tick);
+        this.controller = new Controller(quorum.latest(), quorum.index(), LeaseTimes.DEFAULT, cluster.scheduler.now());
+        process.schedule(50, this::tick);
     }
 
     private void tick() {
         if (cluster.quorum.isLedBy(this)) {
-            if (!busy && controller.nextDeadline() <= cluster.agenda.now()) {
-                ask(now -> now.fenceExpired(cluster.agenda.now()), _ -> { });
+            if (!busy && controller.nextDeadline() <= cluster.scheduler.now()) {
+                submit(active -> active.fenceExpired(cluster.scheduler.now()), _ -> { });
             }
             if (!busy && cluster.isFormed()) {
                 maintain(controller.image());
             }
-            process.in(50, this::tick);
+            process.schedule(50, this::tick);
         }
     }
 
     private void maintain(ClusterImage image) {
         if (image != maintained) {
             maintained = image;
-            ask(now -> new Decision(Errors.NONE, Wrong.upgrade(now.image(), cluster.defect)), _ -> { });
-            ask(now -> new Decision(Errors.NONE, ReplicaReplacement.next(now.image())), _ -> { });
+            submit(active -> new Decision(Errors.NONE, DefectInjection.upgrade(active.image(), cluster.defect)), _ -> { });
+            submit(active -> new Decision(Errors.NONE, ReplicaReplacement.next(active.image())), _ -> { });
             if (!cluster.hasOperator()) {
-                ask(now -> new Decision(Errors.NONE, Reassignment.completed(now.image())), _ -> { });
+                submit(active -> new Decision(Errors.NONE, Reassignment.completed(active.image())), _ -> { });
             }
         }
         for (TopicImage topic : image.topics()) {
@@ -80,24 +80,24 @@ final class SimulatedController {
         return controller.image().nodes().node(node).orElseThrow().epoch();
     }
 
-    void ask(Function<Controller, Decision> question, Consumer<Decision> answer) {
-        waiting.add(new Request(question, answer));
+    void submit(Function<Controller, Decision> decide, Consumer<Decision> callback) {
+        queue.add(new Request(decide, callback));
         next();
     }
 
     private void next() {
-        while (!busy && !waiting.isEmpty()) {
-            Request request = waiting.remove();
-            Decision decision = request.question.apply(controller);
+        while (!busy && !queue.isEmpty()) {
+            Request request = queue.remove();
+            Decision decision = request.decide.apply(controller);
             if (!decision.records().isEmpty() && cluster.random.nextInt(10) == 0) {
-                decision = again(request, decision);
+                decision = retry(request, decision);
             }
             List<MetadataRecord> records = new ArrayList<>(decision.records());
             if (cluster.defect == Defect.UNCLEAN_ELECTION) {
-                electAnybody(records);
+                electUnclean(records);
             }
             if (records.isEmpty()) {
-                answer(request, decision);
+                respond(request, decision);
             } else {
                 commit(request, decision, Operator.enforced(controller.image(), records, cluster.defect));
             }
@@ -108,10 +108,10 @@ final class SimulatedController {
      * Simulates a commit that was rejected because of an unrelated change by another node. The retry must decide the
      * same.
      */
-    private Decision again(Request request, Decision refused) {
-        Decision decision = request.question.apply(controller);
-        if (!decision.equals(refused)) {
-            throw new Violation("the controller relies on " + refused + ", which was rejected, and now decides " + decision);
+    private Decision retry(Request request, Decision rejected) {
+        Decision decision = request.decide.apply(controller);
+        if (!decision.equals(rejected)) {
+            throw new Violation("the controller relies on " + rejected + ", which was rejected, and now decides " + decision);
         }
         return decision;
     }
@@ -126,10 +126,10 @@ final class SimulatedController {
             done[0] = true;
             controller.onCommit(cluster.quorum.image(index), index);
             busy = false;
-            answer(request, decision);
+            respond(request, decision);
             next();
         });
-        process.in(400, () -> {
+        process.schedule(400, () -> {
             if (!done[0] && cluster.quorum.isLedBy(this)) {
                 // It is unknown whether the records were committed. A new controller starts from the committed state.
                 cluster.quorum.elect();
@@ -138,13 +138,13 @@ final class SimulatedController {
         });
     }
 
-    private void answer(Request request, Decision decision) {
+    private void respond(Request request, Decision decision) {
         if (cluster.quorum.isLedBy(this) || cluster.defect == Defect.FORMER_CONTROLLER_GRANTS) {
-            request.answer.accept(decision);
+            request.callback.accept(decision);
         }
     }
 
-    private void electAnybody(List<MetadataRecord> records) {
+    private void electUnclean(List<MetadataRecord> records) {
         for (TopicImage topic : controller.image().topics()) {
             for (int partition = 0; partition < topic.partitions(); partition++) {
                 if (records.isEmpty()) {

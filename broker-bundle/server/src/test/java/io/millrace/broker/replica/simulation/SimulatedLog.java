@@ -14,13 +14,13 @@ final class SimulatedLog implements ReplicaLog {
 
     private long[] records = new long[64];
     private int[] epochs = new int[64];
-    private final TreeMap<Integer, Long> starts = new TreeMap<>();
+    private final TreeMap<Integer, Long> epochStarts = new TreeMap<>();
     private int end;
     private int journaled;
     /** The end offset of the sync in progress. */
     private int writing;
     /** Counts truncations. A truncation invalidates the sync in progress. */
-    private int cuts;
+    private int truncations;
     /** The checkpointed high watermark. */
     private long highWatermark;
     /** The offset of a record that cannot be read; -1 if there is none. */
@@ -28,7 +28,7 @@ final class SimulatedLog implements ReplicaLog {
     /** True if that record is missing, which startup detects. False if it is altered, which only a read detects. */
     private boolean hole;
     /** Truncated records that are still in the journal, with their epochs. */
-    private final TreeMap<Integer, long[]> cut = new TreeMap<>();
+    private final TreeMap<Integer, long[]> truncatedRecords = new TreeMap<>();
 
     @Override
     public long startOffset() {
@@ -47,7 +47,7 @@ final class SimulatedLog implements ReplicaLog {
 
     @Override
     public int latestEpoch() {
-        return starts.isEmpty() ? -1 : starts.lastKey();
+        return epochStarts.isEmpty() ? -1 : epochStarts.lastKey();
     }
 
     @Override
@@ -55,14 +55,14 @@ final class SimulatedLog implements ReplicaLog {
         if (epoch < 0 || epoch > latestEpoch()) {
             return new EpochEnd(-1, -1);
         }
-        Map.Entry<Integer, Long> floor = starts.floorEntry(epoch);
-        Map.Entry<Integer, Long> higher = starts.higherEntry(epoch);
+        Map.Entry<Integer, Long> floor = epochStarts.floorEntry(epoch);
+        Map.Entry<Integer, Long> higher = epochStarts.higherEntry(epoch);
         return new EpochEnd(floor == null ? epoch : floor.getKey(), higher == null ? end : higher.getValue());
     }
 
     /** Increases whenever the log may have lost records. */
-    int cuts() {
-        return cuts;
+    int truncations() {
+        return truncations;
     }
 
     long record(long offset) {
@@ -84,8 +84,8 @@ final class SimulatedLog implements ReplicaLog {
     /** Starts a leader epoch at the log end offset. */
     void lead(int epoch) {
         if (epoch > latestEpoch()) {
-            starts.values().removeIf(start -> start >= end);
-            starts.put(epoch, (long) end);
+            epochStarts.values().removeIf(start -> start >= end);
+            epochStarts.put(epoch, (long) end);
         }
     }
 
@@ -99,19 +99,19 @@ final class SimulatedLog implements ReplicaLog {
         epochs[end++] = epoch;
     }
 
-    void cut(long offset, boolean marked) {
-        if (!marked) {
+    void truncate(long offset, boolean isJournaled) {
+        if (!isJournaled) {
             for (int at = (int) offset; at < journaled; at++) {
-                cut.put(at, new long[] {records[at], epochs[at]});
+                truncatedRecords.put(at, new long[] {records[at], epochs[at]});
             }
         }
         end = (int) offset;
         corrupt = corrupt < offset ? corrupt : -1;
-        starts.values().removeIf(start -> start >= offset);
+        epochStarts.values().removeIf(start -> start >= offset);
         highWatermark = Math.min(highWatermark, end);
         journaled = Math.min(journaled, end);
         writing = journaled;
-        cuts++;
+        truncations++;
     }
 
     /** @return the token for {@link #written}; -1 if there is nothing to write or the disk is busy */
@@ -120,25 +120,25 @@ final class SimulatedLog implements ReplicaLog {
             return -1;
         }
         writing = end;
-        return cuts;
+        return truncations;
     }
 
-    void written(int started) {
-        if (started == cuts) {
+    void written(int token) {
+        if (token == truncations) {
             journaled = writing;
-            cut.headMap(journaled).clear();
+            truncatedRecords.headMap(journaled).clear();
         }
     }
 
     /** Simulates a process crash. The operating system keeps what was written, and the next process syncs it. */
     void recover() {
-        for (long[] back = cut.get(end); back != null; back = cut.get(end)) {
-            append(back[0], Math.max((int) back[1], latestEpoch()));
+        for (long[] restored = truncatedRecords.get(end); restored != null; restored = truncatedRecords.get(end)) {
+            append(restored[0], Math.max((int) restored[1], latestEpoch()));
         }
-        cut.clear();
+        truncatedRecords.clear();
         journaled = end;
         writing = end;
-        cuts++;
+        truncations++;
     }
 
     /** @return whether records were lost */
@@ -147,7 +147,7 @@ final class SimulatedLog implements ReplicaLog {
         end = journaled + (end > journaled ? random.nextInt(end - journaled + 1) : 0);
         int kept = end;
         highWatermark = Math.min(highWatermark, end);
-        starts.values().removeIf(start -> start >= kept);
+        epochStarts.values().removeIf(start -> start >= kept);
         recover();
         return kept < before;
     }
@@ -155,8 +155,8 @@ final class SimulatedLog implements ReplicaLog {
     void clear() {
         end = 0;
         corrupt = -1;
-        starts.clear();
-        cut.clear();
+        epochStarts.clear();
+        truncatedRecords.clear();
         highWatermark = 0;
         recover();
     }
@@ -165,7 +165,7 @@ final class SimulatedLog implements ReplicaLog {
         if (offset < end) {
             corrupt = offset;
             hole = missing;
-            cuts++;
+            truncations++;
         }
     }
 
@@ -192,7 +192,7 @@ final class SimulatedLog implements ReplicaLog {
     }
 
     ReplicaLogInfo describe(int leaderEpoch, boolean damaged) {
-        List<ReplicaLogInfo.Epoch> known = starts.descendingMap().entrySet().stream().filter(start -> start.getValue() < end)
+        List<ReplicaLogInfo.Epoch> known = epochStarts.descendingMap().entrySet().stream().filter(start -> start.getValue() < end)
                 .map(start -> new ReplicaLogInfo.Epoch(start.getKey(), start.getValue())).toList();
         return new ReplicaLogInfo(leaderEpoch, end, highWatermark, known, damaged, false);
     }

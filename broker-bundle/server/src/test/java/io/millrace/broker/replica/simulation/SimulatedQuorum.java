@@ -17,7 +17,7 @@ import java.util.function.IntConsumer;
  */
 final class SimulatedQuorum {
 
-    private static final int NOBODY = -1;
+    private static final int NO_LEADER = -1;
     private static final long ELECTION_MS = 500;
 
     private record Append(List<MetadataRecord> records, SimulatedController by, IntConsumer committed) {
@@ -27,8 +27,8 @@ final class SimulatedQuorum {
     private final List<ClusterImage> images = new ArrayList<>(List.of(ClusterImage.EMPTY));
     private final Set<List<Integer>> handedOver = new HashSet<>();
     private int term;
-    private int leader = NOBODY;
-    private Process leading;
+    private int leader = NO_LEADER;
+    private NodeProcess leaderProcess;
     private long lostAt;
     private Append pending;
 
@@ -40,7 +40,7 @@ final class SimulatedQuorum {
         return images.size() - 1;
     }
 
-    ClusterImage newest() {
+    ClusterImage latest() {
         return images.getLast();
     }
 
@@ -59,13 +59,13 @@ final class SimulatedQuorum {
 
     /** Periodically checks whether the leader has a majority. */
     void check() {
-        long now = cluster.agenda.now();
+        long now = cluster.scheduler.now();
         if (hasLeader()) {
             lostAt = now;
         } else if (now - lostAt >= ELECTION_MS) {
             elect();
         }
-        cluster.agenda.in(100, this::check);
+        cluster.scheduler.schedule(100, this::check);
     }
 
     /** Elects a leader, possibly the same node. The previous leader's pending append is committed first, or never. */
@@ -76,30 +76,30 @@ final class SimulatedQuorum {
             apply(last.records);
         }
         term++;
-        leader = NOBODY;
-        List<Machine> candidates = cluster.machines.stream().filter(machine -> machine.isAnswering() && hasMajority(machine.id)).toList();
+        leader = NO_LEADER;
+        List<Machine> candidates = cluster.machines.stream().filter(machine -> machine.isResponsive() && hasMajority(machine.id)).toList();
         if (!candidates.isEmpty()) {
             Machine next = candidates.get(cluster.random.nextInt(candidates.size()));
             leader = next.id;
-            leading = next.process;
-            lostAt = cluster.agenda.now();
+            leaderProcess = next.process;
+            lostAt = cluster.scheduler.now();
             cluster.trace(leader, "leads the quorum in term %d", term);
-            next.process.control(new SimulatedController(next.process, term));
+            next.process.becomeController(new SimulatedController(next.process, term));
         }
     }
 
     private boolean hasLeader() {
-        return leader != NOBODY && cluster.machines.get(leader).process == leading && hasMajority(leader);
+        return leader != NO_LEADER && cluster.machines.get(leader).process == leaderProcess && hasMajority(leader);
     }
 
     private boolean hasMajority(int node) {
-        int there = 0;
+        int reachable = 0;
         for (Machine other : cluster.machines) {
-            if (other.isAnswering() && cluster.network.reaches(node, other.id) && cluster.network.reaches(other.id, node)) {
-                there++;
+            if (other.isResponsive() && cluster.network.reaches(node, other.id) && cluster.network.reaches(other.id, node)) {
+                reachable++;
             }
         }
-        return cluster.machines.get(node).isAnswering() && 2 * there > cluster.machines.size();
+        return cluster.machines.get(node).isResponsive() && 2 * reachable > cluster.machines.size();
     }
 
     void append(List<MetadataRecord> records, SimulatedController by, IntConsumer committed) {
@@ -110,7 +110,7 @@ final class SimulatedQuorum {
     }
 
     private void commitSoon(Append append) {
-        cluster.agenda.in(1 + cluster.random.nextInt(5), () -> commit(append));
+        cluster.scheduler.schedule(1 + cluster.random.nextInt(5), () -> commit(append));
     }
 
     private void commit(Append append) {
@@ -125,7 +125,7 @@ final class SimulatedQuorum {
         apply(append.records);
         int index = index();
         if (cluster.random.nextInt(200) > 0 || cluster.isQuiet()) {
-            append.by.process.in(cluster.random.nextInt(3), () -> append.committed.accept(index));
+            append.by.process.schedule(cluster.random.nextInt(3), () -> append.committed.accept(index));
         }
     }
 
@@ -138,25 +138,25 @@ final class SimulatedQuorum {
         return handedOver.contains(List.of(partition, leaderEpoch));
     }
 
-    private void noteHandovers(ClusterImage before, TopicImage topic) {
+    private void recordHandovers(ClusterImage before, TopicImage topic) {
         for (int partition = 0; partition < topic.partitions(); partition++) {
             PartitionState state = before.partition(topic, partition);
-            if (state.leaderEpoch() != newest().partition(topic, partition).leaderEpoch() && newest().nodes().isLive(state.leader())) {
+            if (state.leaderEpoch() != latest().partition(topic, partition).leaderEpoch() && latest().nodes().isLive(state.leader())) {
                 handedOver.add(List.of(partition, state.leaderEpoch()));
             }
         }
     }
 
     private void apply(List<MetadataRecord> records) {
-        ClusterImage before = newest();
+        ClusterImage before = latest();
         images.add(before.with(records.stream().map(Encoded::copy).toList()));
-        before.topics().forEach(topic -> noteHandovers(before, topic));
+        before.topics().forEach(topic -> recordHandovers(before, topic));
         cluster.traceAll("metadata %d: %s", index(), records);
         cluster.touchAll();
         int index = index();
         for (Machine machine : cluster.machines) {
-            if (leader != NOBODY && cluster.network.reaches(leader, machine.id)) {
-                cluster.agenda.in(1 + cluster.random.nextInt(4), () -> machine.run(process -> process.apply(index)));
+            if (leader != NO_LEADER && cluster.network.reaches(leader, machine.id)) {
+                cluster.scheduler.schedule(1 + cluster.random.nextInt(4), () -> machine.run(process -> process.apply(index)));
             }
         }
     }

@@ -3,7 +3,7 @@ package io.millrace.broker.replica.simulation;
 /** An invariant does not hold. */
 final class Violation extends RuntimeException {
 
-    Violation(String what) {
-        super(what);
+    Violation(String message) {
+        super(message);
     }
 }

@@ -28,11 +28,11 @@ public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOff
      *
      * @param end the follower's log end offset
      * @param epoch the follower's latest leader epoch
-     * @param mostBytes the maximum size of a group, unless a single batch is larger
+     * @param maxBytes the maximum size of a group, unless a single batch is larger
      * @throws CorruptRecordException if a batch is corrupt
      * @throws InvalidRecordException if the first batch does not follow the log, which must be truncated first
      */
-    public static List<LeaderBatches> of(TopicPartition partition, MemoryRecords fetched, long end, int epoch, int mostBytes) {
+    public static List<LeaderBatches> of(TopicPartition partition, MemoryRecords fetched, long end, int epoch, int maxBytes) {
         if (fetched.validBytes() != fetched.sizeInBytes()) {
             throw new CorruptRecordException(partition + ": of " + fetched.sizeInBytes() + " bytes from the leader, only " + fetched.validBytes()
                     + " are complete record batches");
@@ -45,7 +45,7 @@ public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOff
         int latest = epoch;
         for (MutableRecordBatch batch : fetched.batches()) {
             check(partition, batch, next, latest);
-            if (run != null && (batch.partitionLeaderEpoch() != latest || at - from + batch.sizeInBytes() > mostBytes
+            if (run != null && (batch.partitionLeaderEpoch() != latest || at - from + batch.sizeInBytes() > maxBytes
                     || batch.lastOffset() - run.baseOffset > Integer.MAX_VALUE)) {
                 all.add(run.with(slice(fetched, from, at)));
                 run = null;
@@ -90,8 +90,8 @@ public record LeaderBatches(MemoryRecords records, long baseOffset, long nextOff
         }
     }
 
-    private LeaderBatches with(MemoryRecords some) {
-        return new LeaderBatches(some, baseOffset, nextOffset, maxTimestamp, leaderEpoch);
+    private LeaderBatches with(MemoryRecords slice) {
+        return new LeaderBatches(slice, baseOffset, nextOffset, maxTimestamp, leaderEpoch);
     }
 
     private static MemoryRecords slice(MemoryRecords records, int from, int to) {

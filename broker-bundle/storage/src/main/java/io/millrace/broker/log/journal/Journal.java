@@ -110,7 +110,7 @@ public final class Journal implements AutoCloseable {
 
     /** What it did not want is synced in the log's own file. By the thread that writes. */
     public void leaves(long bytes) {
-        largeBatches.writtenOnce(bytes);
+        largeBatches.bypassed(bytes);
     }
 
     /** Whether a round can be written now. If not, that may change soon. @param logs that wait for it */

@@ -17,34 +17,34 @@ final class LargeBatches {
     /**
      * A round that collects this much while the previous one is written shows that the disk is slower than the input.
      */
-    static final int CROWDED_BYTES = 256 * 1024;
+    static final int SATURATED_BYTES = 256 * 1024;
     /** The disk counts as saturated only after this many such rounds in a row. */
-    static final int CROWDED_ROUNDS = 8;
+    static final int SATURATED_ROUNDS = 8;
     /**
      * After this many bytes have bypassed the journal, it takes everything again, to probe whether the disk keeps up.
      */
-    static final long WRITTEN_ONCE_BYTES = 1024 * 1024 * 1024;
+    static final long BYPASS_BYTES = 1024 * 1024 * 1024;
     /** If more logs than this wait for an fsync, one journal write for all of them is faster. */
-    static final int FEW_SYNCS = 8;
+    static final int MAX_PENDING_SYNCS = 8;
 
-    private int crowdedRounds;
-    private final AtomicLong left = new AtomicLong();
+    private int saturatedRounds;
+    private final AtomicLong remainingBypassBytes = new AtomicLong();
 
-    /** @param waiting the number of logs that wait for an fsync of their own segments */
-    boolean isForJournal(long bytes, int waiting) {
-        return bytes < LARGE_BYTES || left.get() <= 0 || waiting > FEW_SYNCS;
+    /** @param pendingSyncs the number of logs that wait for an fsync of their own segments */
+    boolean isForJournal(long bytes, int pendingSyncs) {
+        return bytes < LARGE_BYTES || remainingBypassBytes.get() <= 0 || pendingSyncs > MAX_PENDING_SYNCS;
     }
 
     /** Records that this many bytes of a log bypassed the journal. */
-    void writtenOnce(long bytes) {
-        left.addAndGet(-bytes);
+    void bypassed(long bytes) {
+        remainingBypassBytes.addAndGet(-bytes);
     }
 
     void roundWritten(int bytes) {
-        crowdedRounds = bytes < CROWDED_BYTES ? 0 : crowdedRounds + 1;
-        if (crowdedRounds == CROWDED_ROUNDS) {
-            crowdedRounds = 0;
-            left.set(WRITTEN_ONCE_BYTES);
+        saturatedRounds = bytes < SATURATED_BYTES ? 0 : saturatedRounds + 1;
+        if (saturatedRounds == SATURATED_ROUNDS) {
+            saturatedRounds = 0;
+            remainingBypassBytes.set(BYPASS_BYTES);
         }
     }
 }

@@ -15,48 +15,48 @@ class LargeBatchesTest {
 
     private final LargeBatches batches = new LargeBatches();
 
-    private void crowd() {
-        for (int round = 0; round < LargeBatches.CROWDED_ROUNDS; round++) {
-            batches.roundWritten(LargeBatches.CROWDED_BYTES);
+    private void saturate() {
+        for (int round = 0; round < LargeBatches.SATURATED_ROUNDS; round++) {
+            batches.roundWritten(LargeBatches.SATURATED_BYTES);
         }
     }
 
     @Test
     void theJournalGetsLargeBatchesAsLongAsTheDiskKeepsUp() {
         assertThat(batches.isForJournal(LARGE, 0)).isTrue();
-        crowd();
+        saturate();
         assertThat(batches.isForJournal(LARGE, 0)).isFalse();
     }
 
     @Test
-    void smallBatchesAreForTheJournalAlwaysAndSoAreThoseOfManyLogs() {
-        crowd();
+    void smallBatchesAndBatchesOfManyLogsAlwaysUseTheJournal() {
+        saturate();
         assertThat(batches.isForJournal(LARGE - 1, 0)).isTrue();
-        assertThat(batches.isForJournal(LARGE, LargeBatches.FEW_SYNCS)).isFalse();
-        assertThat(batches.isForJournal(LARGE, LargeBatches.FEW_SYNCS + 1)).isTrue();
+        assertThat(batches.isForJournal(LARGE, LargeBatches.MAX_PENDING_SYNCS)).isFalse();
+        assertThat(batches.isForJournal(LARGE, LargeBatches.MAX_PENDING_SYNCS + 1)).isTrue();
     }
 
     @Test
-    void whetherTheDiskKeepsUpIsSeenAnewAfterAWhile() {
-        crowd();
-        batches.writtenOnce(LargeBatches.WRITTEN_ONCE_BYTES - 1);
+    void saturationIsProbedAgainAfterAWhile() {
+        saturate();
+        batches.bypassed(LargeBatches.BYPASS_BYTES - 1);
         assertThat(batches.isForJournal(LARGE, 0)).isFalse();
-        batches.writtenOnce(1);
+        batches.bypassed(1);
         assertThat(batches.isForJournal(LARGE, 0)).isTrue();
-        crowd();
+        saturate();
         assertThat(batches.isForJournal(LARGE, 0)).isFalse();
     }
 
     /** A disk with occasional stalls still counts as keeping up. */
     @Test
-    void roundsThatAreLargeNowAndThenChangeNothing() {
+    void occasionalLargeRoundsChangeNothing() {
         long seed = Seed.get();
         Random random = new Random(seed);
         int large = 0;
         for (int round = 0; round < 10_000; round++) {
-            boolean isLarge = large < LargeBatches.CROWDED_ROUNDS - 1 && random.nextInt(4) > 0;
+            boolean isLarge = large < LargeBatches.SATURATED_ROUNDS - 1 && random.nextInt(4) > 0;
             large = isLarge ? large + 1 : 0;
-            batches.roundWritten(isLarge ? random.nextInt(LargeBatches.CROWDED_BYTES, 1 << 20) : random.nextInt(LargeBatches.CROWDED_BYTES));
+            batches.roundWritten(isLarge ? random.nextInt(LargeBatches.SATURATED_BYTES, 1 << 20) : random.nextInt(LargeBatches.SATURATED_BYTES));
             assertThat(batches.isForJournal(random.nextInt(1 << 20), random.nextInt(20))).as("seed %d, round %d", seed, round).isTrue();
         }
     }

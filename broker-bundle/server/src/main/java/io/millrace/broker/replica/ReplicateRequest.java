@@ -8,33 +8,33 @@ import java.util.List;
  * A leader's request that pushes new data of some partitions to a follower. The records of all parts follow the header,
  * in order.
  *
- * @param number the sequence number within the connection
+ * @param sequence the sequence number within the connection
  */
-record Supply(long number, List<Part> parts) {
+record ReplicateRequest(long sequence, List<Part> parts) {
 
     /**
      * The data of one partition.
      *
-     * @param asked the follower's position that this part is for
-     * @param answer null if the sender does not lead the partition in that leader epoch
+     * @param position the follower's position that this part is for
+     * @param result null if the sender does not lead the partition in that leader epoch
      * @param bytes the size of the records
      */
-    record Part(PartitionId partition, FetchPosition asked, FetchAnswer answer, int bytes) {
+    record Part(PartitionId partition, FetchPosition position, FetchResult result, int bytes) {
     }
 
     private static final int PART_BYTES = PartitionId.BYTES + 2 * Integer.BYTES + Long.BYTES + 1 + 4 * Long.BYTES + 2 * Integer.BYTES;
     private static final int NONE = Integer.MIN_VALUE;
 
-    ByteBuffer head() {
-        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + parts.size() * PART_BYTES).putLong(number).putInt(parts.size());
+    ByteBuffer header() {
+        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + parts.size() * PART_BYTES).putLong(sequence).putInt(parts.size());
         for (Part part : parts) {
             part.partition.write(bytes);
-            bytes.putInt(part.asked.leaderEpoch()).putLong(part.asked.offset()).putInt(part.asked.lastEpoch());
-            FetchAnswer answer = part.answer;
-            bytes.put((byte) (answer == null ? 0 : 1));
-            if (answer != null) {
-                EpochEnd diverging = answer.diverging();
-                bytes.putLong(answer.startOffset()).putLong(answer.highWatermark()).putLong(answer.awaited())
+            bytes.putInt(part.position.leaderEpoch()).putLong(part.position.offset()).putInt(part.position.lastEpoch());
+            FetchResult result = part.result;
+            bytes.put((byte) (result == null ? 0 : 1));
+            if (result != null) {
+                EpochEnd diverging = result.diverging();
+                bytes.putLong(result.startOffset()).putLong(result.highWatermark()).putLong(result.awaited())
                         .putInt(diverging == null ? NONE : diverging.epoch()).putLong(diverging == null ? 0 : diverging.offset()).putInt(part.bytes);
             }
         }
@@ -42,15 +42,15 @@ record Supply(long number, List<Part> parts) {
     }
 
     /** Reads the header and leaves the buffer at the start of the records. */
-    static Supply read(ByteBuffer bytes) {
-        long number = bytes.getLong();
+    static ReplicateRequest read(ByteBuffer bytes) {
+        long sequence = bytes.getLong();
         int count = bytes.getInt();
         List<Part> parts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             PartitionId partition = PartitionId.read(bytes);
-            FetchPosition asked = new FetchPosition(bytes.getInt(), bytes.getLong(), bytes.getInt());
+            FetchPosition position = new FetchPosition(bytes.getInt(), bytes.getLong(), bytes.getInt());
             if (bytes.get() == 0) {
-                parts.add(new Part(partition, asked, null, 0));
+                parts.add(new Part(partition, position, null, 0));
                 continue;
             }
             long start = bytes.getLong();
@@ -59,8 +59,8 @@ record Supply(long number, List<Part> parts) {
             int epoch = bytes.getInt();
             long offset = bytes.getLong();
             EpochEnd diverging = epoch == NONE ? null : new EpochEnd(epoch, offset);
-            parts.add(new Part(partition, asked, new FetchAnswer(start, highWatermark, awaited, diverging), bytes.getInt()));
+            parts.add(new Part(partition, position, new FetchResult(start, highWatermark, awaited, diverging), bytes.getInt()));
         }
-        return new Supply(number, parts);
+        return new ReplicateRequest(sequence, parts);
     }
 }

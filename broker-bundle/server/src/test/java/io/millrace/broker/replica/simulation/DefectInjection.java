@@ -18,20 +18,20 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /** Rewrites requests and records to inject a {@link Defect}, as if a validation were missing. */
-final class Wrong {
+final class DefectInjection {
 
-    private Wrong() {
+    private DefectInjection() {
     }
 
-    static IsrChangeRequest withPartitionEpoch(IsrChangeRequest wish, ClusterImage image) {
-        PartitionState state = image.partition(image.topic(wish.topic()).orElseThrow(), wish.index());
-        return new IsrChangeRequest(wish.topic(), wish.index(), wish.leader(), wish.leaderBrokerEpoch(), wish.leaderEpoch(), state.partitionEpoch(), wish.isr());
+    static IsrChangeRequest withPartitionEpoch(IsrChangeRequest request, ClusterImage image) {
+        PartitionState state = image.partition(image.topic(request.topic()).orElseThrow(), request.index());
+        return new IsrChangeRequest(request.topic(), request.index(), request.leader(), request.leaderBrokerEpoch(), request.leaderEpoch(), state.partitionEpoch(), request.isr());
     }
 
-    static IsrChangeRequest withNodeEpochs(IsrChangeRequest wish, ClusterImage image) {
-        Map<Integer, Long> now = new HashMap<>();
-        wish.isr().forEach((node, epoch) -> now.put(node, image.nodes().node(node).map(NodeImage::epoch).orElse(epoch)));
-        return new IsrChangeRequest(wish.topic(), wish.index(), wish.leader(), now.get(wish.leader()), wish.leaderEpoch(), wish.partitionEpoch(), now);
+    static IsrChangeRequest withNodeEpochs(IsrChangeRequest request, ClusterImage image) {
+        Map<Integer, Long> epochs = new HashMap<>();
+        request.isr().forEach((node, epoch) -> epochs.put(node, image.nodes().node(node).map(NodeImage::epoch).orElse(epoch)));
+        return new IsrChangeRequest(request.topic(), request.index(), request.leader(), epochs.get(request.leader()), request.leaderEpoch(), request.partitionEpoch(), epochs);
     }
 
     /** Returns the nodes as if a node kept its epoch across registrations. */
@@ -45,17 +45,17 @@ final class Wrong {
     }
 
     /** Returns the registration as seen by a controller that trusts any node that reports no loss. */
-    static Registration trusted(Registration asked, ClusterImage image, Defect defect) {
+    static Registration trusted(Registration registration, ClusterImage image, Defect defect) {
         if (defect != Defect.CRASHED_LOG_TRUSTED && defect != Defect.RESTORE_NOT_NOTICED) {
-            return asked;
+            return registration;
         }
-        Set<Uuid> incarnations = new HashSet<>(asked.storage().incarnations());
+        Set<Uuid> incarnations = new HashSet<>(registration.storage().incarnations());
         if (defect == Defect.RESTORE_NOT_NOTICED) {
-            image.nodes().node(asked.node()).ifPresent(before -> incarnations.add(before.incarnation()));
+            image.nodes().node(registration.node()).ifPresent(before -> incarnations.add(before.incarnation()));
         }
-        return new Registration(asked.node(), asked.incarnation(), asked.addresses(), asked.rack(), asked.logDirs(), asked.features(), asked.previousEpoch(),
-                defect == Defect.CRASHED_LOG_TRUSTED ? Registration.LogCondition.CLEAN : asked.logCondition(),
-                new StorageReport(incarnations, asked.storage().present(), asked.storage().lost()));
+        return new Registration(registration.node(), registration.incarnation(), registration.addresses(), registration.rack(), registration.logDirs(), registration.features(), registration.previousEpoch(),
+                defect == Defect.CRASHED_LOG_TRUSTED ? Registration.LogCondition.CLEAN : registration.logCondition(),
+                new StorageReport(incarnations, registration.storage().present(), registration.storage().lost()));
     }
 
     static List<MetadataRecord> upgrade(ClusterImage image, Defect defect) {

@@ -2,7 +2,7 @@ package io.millrace.broker.replica;
 
 import io.millrace.broker.control.IsrChangeRequest;
 import io.millrace.broker.log.PartitionLog;
-import io.millrace.broker.log.follow.Commitment;
+import io.millrace.broker.log.follow.CommitTracker;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,26 +19,26 @@ import org.apache.kafka.common.protocol.Errors;
  * A leader replica on this node, for one leader epoch: connects the log and the followers to {@link LeaderState}.
  * Thread-safe.
  */
-final class Leadership implements Commitment {
+final class LeaderReplica implements CommitTracker {
 
     /** Is notified when a partition has something new for followers. Must be quick and must not block. */
     @FunctionalInterface
-    interface News {
-        void of(PartitionId partition);
+    interface Listener {
+        void onUpdate(PartitionId partition);
     }
 
     private final PartitionId id;
     private final PartitionLog log;
     private final LongSupplier clock;
-    private final Set<News> followers = new CopyOnWriteArraySet<>();
-    private final Runnable moved = this::stored;
+    private final Set<Listener> followers = new CopyOnWriteArraySet<>();
+    private final Runnable logListener = this::onStored;
     private final ReentrantLock lock = new ReentrantLock();
     /** Guarded by {@link #lock}. */
     private final LeaderState state;
     private boolean ended;
-    private volatile boolean knowsEnd;
+    private volatile boolean isLatestOffsetKnown;
 
-    private Leadership(PartitionId id, PartitionLog log, LongSupplier clock, LeaderState state) {
+    private LeaderReplica(PartitionId id, PartitionLog log, LongSupplier clock, LeaderState state) {
         this.id = id;
         this.log = log;
         this.clock = clock;
@@ -49,42 +49,42 @@ final class Leadership implements Commitment {
      * @param highWatermark the last high watermark that this node knew
      * @param clock milliseconds from any origin
      */
-    static Leadership begin(int self, PartitionId id, Assigned assigned, PartitionLog log, long highWatermark, long lagLimit, LongSupplier clock) {
+    static LeaderReplica begin(int self, PartitionId id, PartitionAssignment assigned, PartitionLog log, long highWatermark, long maxLagMs, LongSupplier clock) {
         // A log whose disk is missing has no offsets. The node still leads it, and resigns as soon as another node can
         // lead.
-        boolean isThere = log.isOnline();
-        long known = isThere ? Math.max(highWatermark, log.startOffset()) : 0;
-        LeaderState state = new LeaderState(self, assigned, isThere ? log.endOffset() : 0, log.storedOffset(), known, lagLimit, clock.getAsLong());
-        Leadership leadership = new Leadership(id, log, clock, state);
-        log.lead(state.leaderEpoch(), leadership, state.highWatermark());
-        log.addListener(leadership.moved);
+        boolean isOnline = log.isOnline();
+        long known = isOnline ? Math.max(highWatermark, log.startOffset()) : 0;
+        LeaderState state = new LeaderState(self, assigned, isOnline ? log.endOffset() : 0, log.storedOffset(), known, maxLagMs, clock.getAsLong());
+        LeaderReplica leader = new LeaderReplica(id, log, clock, state);
+        log.lead(state.leaderEpoch(), leader, state.highWatermark());
+        log.addListener(leader.logListener);
         // Pick up whatever has reached the disk meanwhile.
-        leadership.step(() -> { });
-        return leadership;
+        leader.updateState(() -> { });
+        return leader;
     }
 
     PartitionLog log() {
         return log;
     }
 
-    int epoch() {
+    int leaderEpoch() {
         return state.leaderEpoch();
     }
 
-    void follow(Assigned next) {
-        step(() -> state.follow(next, clock.getAsLong()));
+    void update(PartitionAssignment next) {
+        updateState(() -> state.update(next, clock.getAsLong()));
     }
 
-    void add(News follower) {
+    void addListener(Listener follower) {
         followers.add(follower);
     }
 
-    void remove(News follower) {
+    void removeListener(Listener follower) {
         followers.remove(follower);
     }
 
     @Override
-    public void check() {
+    public void checkMinIsr() {
         lock.lock();
         try {
             if (!state.canAcknowledge()) {
@@ -106,38 +106,38 @@ final class Leadership implements Commitment {
     }
 
     @Override
-    public boolean knowsEnd() {
-        return knowsEnd;
+    public boolean isLatestOffsetKnown() {
+        return isLatestOffsetKnown;
     }
 
     @Override
     public void appended(boolean awaited) {
-        step(() -> state.appended(log.endOffset(), awaited, clock.getAsLong()));
-        followers.forEach(follower -> follower.of(id));
+        updateState(() -> state.appended(log.endOffset(), awaited, clock.getAsLong()));
+        followers.forEach(follower -> follower.onUpdate(id));
     }
 
     /** Called when more of the log may be on stable storage. */
-    private void stored() {
-        step(() -> { });
+    private void onStored() {
+        updateState(() -> { });
     }
 
     /** Records the progress and the log start offset of a follower whose log is a prefix of this one. */
     void fetched(FollowerFetch fetch, long start) {
-        step(() -> {
-            state.starts(fetch.replica(), start);
+        updateState(() -> {
+            state.updateLogStartOffset(fetch.replica(), start);
             state.fetched(fetch, clock.getAsLong());
         });
     }
 
     /** @see io.millrace.broker.metadata.ReplicaRoles#onRecordsDeleted */
     CompletableFuture<Errors> deleted(long offset) {
-        CompletableFuture<Errors> told = new CompletableFuture<>();
-        step(() -> state.awaitDeleted(offset, told::complete));
-        followers.forEach(follower -> follower.of(id));
-        return told;
+        CompletableFuture<Errors> future = new CompletableFuture<>();
+        updateState(() -> state.awaitDeleted(offset, future::complete));
+        followers.forEach(follower -> follower.onUpdate(id));
+        return future;
     }
 
-    private void step(Runnable change) {
+    private void updateState(Runnable change) {
         List<Runnable> due;
         long readable;
         boolean isKnown;
@@ -155,15 +155,15 @@ final class Leadership implements Commitment {
         }
         log.allowReads(this, readable);
         // Set this afterwards, so that a thread that sees the flag also sees the high watermark.
-        knowsEnd = isKnown;
+        isLatestOffsetKnown = isKnown;
         due.forEach(Runnable::run);
     }
 
     /** Returns the state that is sent to a follower along with the records. */
-    FetchAnswer answer(EpochEnd diverging) {
+    FetchResult fetchResult(EpochEnd diverging) {
         lock.lock();
         try {
-            return new FetchAnswer(log.startOffset(), state.highWatermark(), state.awaited(), diverging);
+            return new FetchResult(log.startOffset(), state.highWatermark(), state.awaited(), diverging);
         } finally {
             lock.unlock();
         }
@@ -171,12 +171,12 @@ final class Leadership implements Commitment {
 
     @Override
     public void await(long offset) throws InterruptedException {
-        CompletableFuture<Errors> told = new CompletableFuture<>();
-        if (!whenCommitted(offset, told::complete)) {
-            told.complete(isCommitted(offset) ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER);
+        CompletableFuture<Errors> future = new CompletableFuture<>();
+        if (!whenCommitted(offset, future::complete)) {
+            future.complete(isCommitted(offset) ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER);
         }
         try {
-            if (told.get() != Errors.NONE) {
+            if (future.get() != Errors.NONE) {
                 throw new NotLeaderOrFollowerException(log.topicPartition() + ": leadership was lost, so it is unknown whether records were committed before offset "
                         + offset);
             }
@@ -195,39 +195,39 @@ final class Leadership implements Commitment {
     }
 
     @Override
-    public boolean whenCommitted(long offset, Runnable then) {
-        return whenCommitted(offset, _ -> then.run());
+    public boolean whenCommitted(long offset, Runnable callback) {
+        return whenCommitted(offset, _ -> callback.run());
     }
 
-    private boolean whenCommitted(long offset, Consumer<Errors> then) {
+    private boolean whenCommitted(long offset, Consumer<Errors> callback) {
         lock.lock();
         try {
             if (ended || state.committed() >= offset) {
                 return false;
             }
-            state.await(offset, then);
+            state.await(offset, callback);
             return true;
         } finally {
             lock.unlock();
         }
     }
 
-    /** Returns the ISR change to request, if one is needed. {@link #answered} must follow. */
-    Optional<IsrChangeRequest> wish() {
+    /** Returns the ISR change to request, if one is needed. {@link #onIsrChangeResponse} must follow. */
+    Optional<IsrChangeRequest> proposeIsrChange() {
         if (!log.isOnline()) {
             // Without the log it is impossible to know which followers have caught up.
             return Optional.empty();
         }
         lock.lock();
         try {
-            return state.wish(clock.getAsLong());
+            return state.proposeIsrChange(clock.getAsLong());
         } finally {
             lock.unlock();
         }
     }
 
-    void answered(IsrChangeRequest wish, Errors error) {
-        step(() -> state.answered(wish, error));
+    void onIsrChangeResponse(IsrChangeRequest request, Errors error) {
+        updateState(() -> state.onIsrChangeResponse(request, error));
     }
 
     /**
@@ -236,8 +236,8 @@ final class Leadership implements Commitment {
      * @return the high watermark
      */
     long end() {
-        log.removeListener(moved);
-        step(() -> {
+        log.removeListener(logListener);
+        updateState(() -> {
             ended = true;
             state.end();
         });

@@ -25,28 +25,28 @@ import org.slf4j.LoggerFactory;
  * Periodically checks every partition that this node leads for an ISR shrink or an ISR expansion, and commits all
  * changes to the metadata quorum in one batch. Also gives up leadership of partitions whose disk accepts no writes.
  */
-final class IsrWishes implements AutoCloseable {
+final class IsrUpdater implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(IsrWishes.class);
+    private static final Logger LOG = LoggerFactory.getLogger(IsrUpdater.class);
     private static final long INTERVAL_MILLIS = 200;
 
     private final int self;
     private final Images images;
-    private final Supplier<Collection<Leadership>> leaderships;
+    private final Supplier<Collection<LeaderReplica>> leaders;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    IsrWishes(int self, Images images, Supplier<Collection<Leadership>> leaderships) {
+    IsrUpdater(int self, Images images, Supplier<Collection<LeaderReplica>> leaders) {
         this.self = self;
         this.images = images;
-        this.leaderships = leaderships;
-        Thread.ofVirtual().name("ISR updater").start(this::work);
+        this.leaders = leaders;
+        Thread.ofVirtual().name("ISR updater").start(this::run);
     }
 
-    private void work() {
+    private void run() {
         try {
             while (!closing.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
                 try {
-                    look();
+                    check();
                 } catch (RuntimeException e) {
                     LOG.error("ISR check failed, will retry: {}", e.getMessage(), e);
                 }
@@ -56,50 +56,50 @@ final class IsrWishes implements AutoCloseable {
         }
     }
 
-    private void look() {
-        leaderships.get().stream().filter(leadership -> !leadership.log().takesRecords()).forEach(this::handOver);
-        Map<IsrChangeRequest, Leadership> wishes = new LinkedHashMap<>();
-        leaderships.get().forEach(leadership -> leadership.wish().ifPresent(wish -> wishes.put(wish, leadership)));
-        if (!wishes.isEmpty()) {
-            answers(wishes.keySet()).forEach((wish, error) -> wishes.get(wish).answered(wish, error));
+    private void check() {
+        leaders.get().stream().filter(leader -> !leader.log().takesRecords()).forEach(this::resign);
+        Map<IsrChangeRequest, LeaderReplica> requests = new LinkedHashMap<>();
+        leaders.get().forEach(leader -> leader.proposeIsrChange().ifPresent(request -> requests.put(request, leader)));
+        if (!requests.isEmpty()) {
+            commit(requests.keySet()).forEach((request, error) -> requests.get(request).onIsrChangeResponse(request, error));
         }
     }
 
-    private void handOver(Leadership leadership) {
-        ClusterImage now = images.image();
-        List<MetadataRecord> records = now.topic(leadership.log().topicId()).map(topic -> DiskFailure.withdraw(now, topic,
-                leadership.log().topicPartition().partition(), self, !leadership.log().isOnline())).orElse(List.of());
+    private void resign(LeaderReplica leader) {
+        ClusterImage image = images.image();
+        List<MetadataRecord> records = image.topic(leader.log().topicId()).map(topic -> DiskFailure.withdraw(image, topic,
+                leader.log().topicPartition().partition(), self, !leader.log().isOnline())).orElse(List.of());
         try {
             if (!records.isEmpty()) {
-                images.commit(now, records);
-                LOG.warn("{}: this node's disk accepts no writes; leadership moved to another node", leadership.log().topicPartition());
+                images.commit(image, records);
+                LOG.warn("{}: this node's disk accepts no writes; leadership moved to another node", leader.log().topicPartition());
             }
         } catch (ImageChangedException | KafkaException e) {
-            LOG.debug("{}: cannot move leadership now, will retry: {}", leadership.log().topicPartition(), e.toString());
+            LOG.debug("{}: cannot move leadership now, will retry: {}", leader.log().topicPartition(), e.toString());
         }
     }
 
-    private Map<IsrChangeRequest, Errors> answers(Collection<IsrChangeRequest> wishes) {
+    private Map<IsrChangeRequest, Errors> commit(Collection<IsrChangeRequest> requests) {
         while (true) {
-            ClusterImage now = images.image();
-            Map<IsrChangeRequest, Errors> answers = new LinkedHashMap<>();
+            ClusterImage image = images.image();
+            Map<IsrChangeRequest, Errors> results = new LinkedHashMap<>();
             List<MetadataRecord> records = new ArrayList<>();
-            for (IsrChangeRequest wish : wishes) {
-                Decision decision = IsrChange.decide(now, wish);
-                answers.put(wish, decision.error());
+            for (IsrChangeRequest request : requests) {
+                Decision decision = IsrChange.decide(image, request);
+                results.put(request, decision.error());
                 records.addAll(decision.records());
             }
             try {
                 if (!records.isEmpty()) {
-                    images.commit(now, records);
+                    images.commit(image, records);
                 }
-                return answers;
+                return results;
             } catch (ImageChangedException e) {
                 LOG.trace("{}", e.getMessage());
             } catch (KafkaException e) {
-                LOG.warn("ISR change for {} partitions was not confirmed by the metadata quorum: {}", wishes.size(), e.getMessage());
-                wishes.forEach(wish -> answers.put(wish, Errors.REQUEST_TIMED_OUT));
-                return answers;
+                LOG.warn("ISR change for {} partitions was not confirmed by the metadata quorum: {}", requests.size(), e.getMessage());
+                requests.forEach(request -> results.put(request, Errors.REQUEST_TIMED_OUT));
+                return results;
             }
         }
     }

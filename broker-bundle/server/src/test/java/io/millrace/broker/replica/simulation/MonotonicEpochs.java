@@ -5,14 +5,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Epochs never decrease, and every change bumps one. */
-final class EpochsRise implements Invariant {
+final class MonotonicEpochs implements Invariant {
 
-    private final Map<Integer, PartitionState> before = new HashMap<>();
+    private final Map<Integer, PartitionState> previous = new HashMap<>();
 
     @Override
     public void check(SimulatedCluster cluster, int partition) {
         PartitionState state = cluster.state(partition);
-        PartitionState last = state == null ? null : before.put(partition, state);
+        PartitionState last = state == null ? null : previous.put(partition, state);
         if (last != null && last != state && !last.equals(state)
                 && (state.partitionEpoch() <= last.partitionEpoch() || state.leaderEpoch() < last.leaderEpoch()
                 || state.leader() != last.leader() && state.leaderEpoch() == last.leaderEpoch())) {

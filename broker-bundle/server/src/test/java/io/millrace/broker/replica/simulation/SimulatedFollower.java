@@ -1,6 +1,6 @@
 package io.millrace.broker.replica.simulation;
 
-import io.millrace.broker.replica.FetchAnswer;
+import io.millrace.broker.replica.FetchResult;
 import io.millrace.broker.replica.FetchPosition;
 import io.millrace.broker.replica.FollowerState;
 import io.millrace.broker.replica.FollowerStep;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** Drives a {@link FollowerState}: one fetch at a time, and an extra report when records reach stable storage. */
-final class Following {
+final class SimulatedFollower {
 
     private static final long TIMEOUT_MS = 700;
 
@@ -17,17 +17,17 @@ final class Following {
     private final SimulatedLog log;
     private final Machine leader;
     private final FollowerState state;
-    private long asked;
+    private long lastFetchAt;
     private int fetches;
 
-    Following(Replica replica, Machine leader, int leaderEpoch, long highWatermark) {
+    SimulatedFollower(Replica replica, Machine leader, int leaderEpoch, long highWatermark) {
         this.replica = replica;
         this.cluster = replica.process.cluster;
         this.log = replica.log;
         this.leader = leader;
         this.state = new FollowerState(leaderEpoch, highWatermark);
-        if (cluster.defect == Defect.CUT_AT_HIGH_WATERMARK) {
-            log.cut(highWatermark(), true);
+        if (cluster.defect == Defect.TRUNCATE_TO_HIGH_WATERMARK) {
+            log.truncate(highWatermark(), true);
         }
         fetch();
     }
@@ -45,12 +45,12 @@ final class Following {
     }
 
     private void fetch() {
-        asked = cluster.agenda.now();
+        lastFetchAt = cluster.scheduler.now();
         int fetch = ++fetches;
         FetchPosition position = state.position(log);
-        send(position, (answer, records) -> replica.process.reply(leader.process, () -> {
-            if (replica.following() == this) {
-                answered(position, answer, records);
+        send(position, (result, records) -> replica.process.reply(leader.process, () -> {
+            if (replica.asFollower() == this) {
+                onFetchResult(position, result, records);
                 if (fetch == fetches) {
                     fetch();
                 }
@@ -58,20 +58,20 @@ final class Following {
         }));
     }
 
-    private void send(FetchPosition position, Leading.Reader reader) {
-        Process self = replica.process;
+    private void send(FetchPosition position, SimulatedLeader.FetchCallback reader) {
+        NodeProcess self = replica.process;
         long epoch = self.epoch();
         long journaled = cluster.defect == Defect.JOURNALED_TOO_EARLY ? log.endOffset() : log.journaledEnd();
-        cluster.network.send(self.machine, leader, there -> {
-            Leading leading = there.replicas[replica.partition].leading();
+        cluster.network.send(self.machine, leader, remote -> {
+            SimulatedLeader leading = remote.replicas[replica.partition].asLeader();
             if (leading != null) {
                 leading.fetched(self.machine.id, epoch, position, journaled, reader);
             }
         });
     }
 
-    private void answered(FetchPosition position, FetchAnswer answer, List<long[]> records) {
-        switch (state.answered(position, answer, log)) {
+    private void onFetchResult(FetchPosition position, FetchResult result, List<long[]> records) {
+        switch (state.onFetchResult(position, result, log)) {
             case FollowerStep.Ignore _ -> {
                 return;
             }
@@ -81,14 +81,14 @@ final class Following {
                     replica.journal();
                 }
             }
-            case FollowerStep.Cut cut -> {
-                cluster.trace(replica.process.machine.id, "truncates partition %d from %d to %d", replica.partition, log.endOffset(), cut.offset());
-                replica.cut(cut.offset(), cluster.defect != Defect.CUT_WITHOUT_MARK);
+            case FollowerStep.Truncate truncate -> {
+                cluster.trace(replica.process.machine.id, "truncates partition %d from %d to %d", replica.partition, log.endOffset(), truncate.offset());
+                replica.truncate(truncate.offset(), cluster.defect != Defect.TRUNCATION_NOT_JOURNALED);
             }
-            case FollowerStep.BeginAt _ -> throw new Violation("unexpected restart: no log in the simulation advances its start offset");
+            case FollowerStep.RestartAt _ -> throw new Violation("unexpected restart: no log in the simulation advances its start offset");
         }
-        state.done(answer, log);
-        replica.tellLeft(state.readable().orElse(0));
+        state.onStepDone(result, log);
+        replica.acknowledgeStale(state.readable().orElse(0));
         cluster.touch(replica.partition);
     }
 
@@ -97,7 +97,7 @@ final class Following {
     }
 
     void tick() {
-        if (cluster.agenda.now() - asked > TIMEOUT_MS) {
+        if (cluster.scheduler.now() - lastFetchAt > TIMEOUT_MS) {
             fetch();
         }
     }

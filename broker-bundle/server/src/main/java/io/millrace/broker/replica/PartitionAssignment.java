@@ -12,11 +12,11 @@ import org.apache.kafka.common.Uuid;
  *
  * @param minIsr the effective {@code min.insync.replicas}
  */
-public record Assigned(Uuid topic, int index, PartitionState state, ClusterNodes nodes, int minIsr) {
+public record PartitionAssignment(Uuid topic, int index, PartitionState state, ClusterNodes nodes, int minIsr) {
 
-    public static Assigned of(ClusterImage image, TopicImage topic, int index) {
+    public static PartitionAssignment of(ClusterImage image, TopicImage topic, int index) {
         PartitionState state = image.partition(topic, index);
-        return new Assigned(topic.id(), index, state, image.nodes(), Replication.minIsr(image, topic, state.establishedReplicaCount()));
+        return new PartitionAssignment(topic.id(), index, state, image.nodes(), Replication.minIsr(image, topic, state.establishedReplicaCount()));
     }
 
     /** Whether the ISR is large enough for {@code acks=all}. If not, such a request is rejected before any write. */

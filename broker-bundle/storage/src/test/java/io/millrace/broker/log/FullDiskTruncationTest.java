@@ -11,22 +11,22 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FullDiskCutTest {
+class FullDiskTruncationTest {
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void aLogIsCutWhenThereIsSpaceAgainAndNotTakenOfflineBefore() throws Exception {
-        try (TinyDisk disk = TinyDisk.mount(folder, 40 << 20); LogStore store = LogFixture.open(folder.resolve("store"))) {
+    void aLogStaysOnlineOnAFullDiskAndIsTruncatedOnceThereIsSpace() throws Exception {
+        try (TinyDisk disk = TinyDisk.mount(directory, 40 << 20); LogStore store = LogFixture.open(directory.resolve("store"))) {
             PartitionLog log = store.create(LogFixture.PARTITION, LogFixture.ID, LogFixture.config(), 0);
             for (String value : List.of("0", "1", "2")) {
                 log.append(Batches.of(value), Origin.CLIENT, 0, true);
             }
-            Path others = disk.fill(0);
+            Path filler = disk.fill(0);
             assertThatThrownBy(() -> log.truncateTo(1)).isInstanceOf(KafkaStorageException.class).hasMessageContaining("is full");
             assertThat(Batches.values(log)).containsExactly("0", "1", "2");
-            Files.delete(others);
+            Files.delete(filler);
             assertThat(log.truncateTo(1)).isEqualTo(1);
             assertThat(Batches.values(log)).containsExactly("0");
         }

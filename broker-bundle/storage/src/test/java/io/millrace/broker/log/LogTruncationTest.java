@@ -24,16 +24,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Truncation of a log whose last records the new leader does not have. */
 @Timeout(60)
-class CutLogTest {
+class LogTruncationTest {
 
     @TempDir
-    private Path folder;
+    private Path directory;
     private LogStore store;
     private SegmentedLog log;
 
     @BeforeEach
     void open() {
-        store = LogFixture.open(folder.resolve("store"));
+        store = LogFixture.open(directory.resolve("store"));
         log = (SegmentedLog) store.create(LogFixture.PARTITION, LogFixture.ID, LogFixture.config(), 0);
     }
 
@@ -56,31 +56,31 @@ class CutLogTest {
 
     private PartitionLog reopen() {
         store.close();
-        store = LogFixture.open(folder.resolve("store"));
+        store = LogFixture.open(directory.resolve("store"));
         log = (SegmentedLog) store.log(LogFixture.PARTITION).orElseThrow();
         log.reconfigure(LogFixture.config());
         return log;
     }
 
     @Test
-    void whatIsLeftIsReadAndGoneOnWithWhereverTheCutIs() {
-        for (int cut = 0; cut <= 30; cut++) {
+    void theLogIsReadableAndWritableAfterTruncationAtAnyOffset() {
+        for (int offset = 0; offset <= 30; offset++) {
             log.restartAt(0);
             for (int i = 0; i < 30; i++) {
                 append(0, "a long value, so that there are several segments " + i);
             }
             assertThat(log.segments()).isGreaterThan(3);
-            assertThat(log.truncateTo(cut)).isEqualTo(cut);
-            assertThat(log.flush().durableOffset()).isEqualTo(log.highWatermark()).isEqualTo(cut);
+            assertThat(log.truncateTo(offset)).isEqualTo(offset);
+            assertThat(log.flush().durableOffset()).isEqualTo(log.highWatermark()).isEqualTo(offset);
             append(1, "new");
             List<String> values = Batches.values(log);
-            assertThat(values).hasSize(cut + 1).endsWith("new");
+            assertThat(values).hasSize(offset + 1).endsWith("new");
             assertThat(Batches.values(reopen())).isEqualTo(values);
         }
     }
 
     @Test
-    void aBatchThatReachesBeyondTheCutGoesAsAWhole() {
+    void aBatchThatSpansTheTruncationOffsetIsRemovedEntirely() {
         append(0, "0", "1");
         append(0, "2", "3", "4");
         assertThat(log.truncateTo(4)).isEqualTo(2);
@@ -89,7 +89,7 @@ class CutLogTest {
     }
 
     @Test
-    void aLogCanBeginAnewBeforeAndBehindWhatItHad() {
+    void aLogCanRestartBelowAndAboveItsOffsets() {
         append(3, "0", "1", "2");
         log.append(Batches.transactional(9, 0, "open"), Origin.CLIENT, 3, false, log.producers().verify(9, (short) 0, 0, false));
         log.restartAt(5_000_000_000L);
@@ -105,13 +105,13 @@ class CutLogTest {
     }
 
     @Test
-    void whoeverWaitsForWhatIsCutOffHearsOfIt() throws Exception {
+    void waitersForTruncatedRecordsAreNotified() throws Exception {
         append(0, "stays");
         // Pretend that a flush is queued, so that the record does not become durable before the truncation.
         log.flush().markQueued();
         log.append(Batches.of("goes"), Origin.CLIENT, 0, true);
-        AtomicBoolean told = new AtomicBoolean();
-        assertThat(log.whenDurable(2, () -> told.set(true))).isTrue();
+        AtomicBoolean notified = new AtomicBoolean();
+        assertThat(log.whenDurable(2, () -> notified.set(true))).isTrue();
         CompletableFuture<Void> waited = new CompletableFuture<>();
         Thread waiting = Thread.ofPlatform().start(() -> {
             try {
@@ -125,12 +125,12 @@ class CutLogTest {
             Thread.onSpinWait();
         }
         log.truncateTo(1);
-        assertThat(told).isTrue();
+        assertThat(notified).isTrue();
         assertThatThrownBy(waited::get).hasCauseInstanceOf(NotLeaderOrFollowerException.class);
     }
 
     @Test
-    void whoeverAsksForMoreThanIsLeftDoesNotWait() {
+    void awaitingATruncatedOffsetFailsAtOnce() {
         append(0, "0", "1");
         log.truncateTo(0);
         assertThatThrownBy(() -> log.awaitDurable(2)).isInstanceOf(NotLeaderOrFollowerException.class).hasMessageContaining("orders-3");
@@ -139,7 +139,7 @@ class CutLogTest {
 
     /** A retry must not be answered with the offsets of a batch that was truncated. */
     @Test
-    void anIdempotentWriterGoesOnAcrossACut() {
+    void anIdempotentProducerContinuesAfterATruncation() {
         for (int i = 0; i < 6; i++) {
             log.append(Batches.idempotent(7, 0, i, "value " + i), Origin.CLIENT, 0, false);
         }
@@ -155,7 +155,7 @@ class CutLogTest {
 
     /** Once the log has grown back, a producer snapshot from before the truncation would look valid. */
     @Test
-    void whatWasStoredOfProducersBehindTheCutIsForgotten() throws Exception {
+    void producerSnapshotsAfterTheTruncationOffsetAreDiscarded() throws Exception {
         for (int i = 0; i < 6; i++) {
             log.append(Batches.idempotent(7, 0, i, "value " + i), Origin.CLIENT, 0, false);
         }
@@ -170,7 +170,7 @@ class CutLogTest {
     }
 
     @Test
-    void transactionsAreAsTheyWereAtTheCut() {
+    void transactionStateIsRestoredToTheTruncationOffset() {
         log.append(Batches.transactional(9, 0, "aborted"), Origin.CLIENT, 0, false, log.producers().verify(9, (short) 0, 0, false));
         log.append(Batches.marker(9, ControlRecordType.ABORT), Origin.COORDINATOR, 0, false);
         log.append(Batches.transactional(9, 1, "open"), Origin.CLIENT, 0, false, log.producers().verify(9, (short) 0, 1, false));
@@ -185,7 +185,7 @@ class CutLogTest {
     }
 
     @Test
-    void epochsThatBeganBehindTheCutAreForgotten() {
+    void leaderEpochsAfterTheTruncationOffsetAreRemoved() {
         append(1, "0");
         append(2, "1");
         log.lead(3);
@@ -199,7 +199,7 @@ class CutLogTest {
 
     /** The journal has records of epoch 3 after the truncation point. The log has fewer records, of epoch 4, there. */
     @Test
-    void whatWasCutOffDoesNotComeBackBehindWhatWasWrittenSince() throws Exception {
+    void truncatedRecordsDoNotReappearAfterLaterAppends() throws Exception {
         awaitJournal();
         long base = log.endOffset();
         for (int i = 0; i < 10; i++) {
@@ -213,21 +213,21 @@ class CutLogTest {
         append(4, "new 1");
         log.flush().run();
         List<String> expected = List.of("old 0", "old 1", "old 2", "old 3", "new 0", "new 1");
-        Path withoutMark = copy("without the truncation marker in its journal");
+        Path withoutMarker = copy("without the truncation marker in its journal");
         assertThat(valuesAfterStart(copy("appended"), base)).isEqualTo(expected);
-        for (Path file : journal(withoutMark)) {
+        for (Path file : journal(withoutMarker)) {
             Files.delete(file);
         }
         for (Path file : journal(before)) {
-            Files.copy(file, withoutMark.resolve(file.getFileName()));
+            Files.copy(file, withoutMarker.resolve(file.getFileName()));
         }
-        assertThat(valuesAfterStart(withoutMark, base)).isEqualTo(expected);
+        assertThat(valuesAfterStart(withoutMarker, base)).isEqualTo(expected);
     }
 
     @Test
-    void whatWasCutOffInAnotherFolderDoesNotComeBackWhenTheLogDoes() throws Exception {
-        Path one = folder.resolve("store/one");
-        Path two = folder.resolve("store/two");
+    void recordsTruncatedInAnotherDirectoryDoNotReappearWhenTheLogMovesBack() throws Exception {
+        Path one = directory.resolve("store/one");
+        Path two = directory.resolve("store/two");
         store.close();
         store = LogStore.open(LogDirs.of(one, two), LogStoreConfig.standard(), Clock.systemUTC());
         log = (SegmentedLog) store.create(LogFixture.PARTITION, LogFixture.ID, LogFixture.config(), 0);
@@ -251,14 +251,14 @@ class CutLogTest {
 
     /** Such an entry would follow the truncation marker, as if it had been written after the truncation. */
     @Test
-    void nothingIsJournaledBetweenTheWordOfACutAndTheCut() throws Exception {
+    void nothingIsJournaledBetweenTheTruncationMarkerAndTheTruncation() throws Exception {
         awaitJournal();
         append(0, "not journaled yet");
         long end = log.endOffset();
         log.flush().announceCut(end - 1);
         log.awaitDurable(end);
-        assertThat(JournalContent.read(folder.resolve("store")).of(LogFixture.ID, LogFixture.PARTITION.partition())).isNotEmpty()
-                .allSatisfy(stretch -> assertThat(stretch.endOffset()).isLessThan(end));
+        assertThat(JournalContent.read(directory.resolve("store")).of(LogFixture.ID, LogFixture.PARTITION.partition())).isNotEmpty()
+                .allSatisfy(range -> assertThat(range.endOffset()).isLessThan(end));
     }
 
     private static List<Path> journal(Path where) throws IOException {
@@ -269,8 +269,8 @@ class CutLogTest {
 
     /** Copies the store as a kill would leave it. */
     private Path copy(String name) throws IOException {
-        Path copy = folder.resolve(name);
-        LogFixture.copy(folder.resolve("store"), copy);
+        Path copy = directory.resolve(name);
+        LogFixture.copy(directory.resolve("store"), copy);
         return copy;
     }
 

@@ -22,50 +22,50 @@ import org.slf4j.LoggerFactory;
  * leader sends. Another acknowledges progress: after an append, and again when the records are on stable storage.
  * Thread-safe.
  */
-final class Following implements AutoCloseable {
+final class ReplicaReceiver implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Following.class);
-    private static final long RETRY_MILLIS = 50;
-    private static final long AFTER_TROUBLE_MILLIS = 1_000;
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaReceiver.class);
+    private static final long RETRY_BACKOFF_MS = 50;
+    private static final long ERROR_BACKOFF_MS = 1_000;
 
     private final int leader;
-    private final Replicas.Caller caller;
+    private final ReplicaManager.Dialer dialer;
     /** Partitions that failed to apply the last request. Confined to the receiver thread. */
-    private final Set<PartitionId> troubled = new HashSet<>();
+    private final Set<PartitionId> failing = new HashSet<>();
     /** Guarded by {@code this}, as are the following fields. */
-    private final Map<PartitionId, Followed> followed = new HashMap<>();
+    private final Map<PartitionId, FollowerReplica> replicas = new HashMap<>();
     private final Map<PartitionId, Runnable> listeners = new HashMap<>();
-    private final Set<PartitionId> toReport = new LinkedHashSet<>();
-    private long taken;
-    private long reported;
+    private final Set<PartitionId> pendingAcks = new LinkedHashSet<>();
+    private long appliedSequence;
+    private long ackedSequence;
     private PeerStream stream;
     private boolean closed;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    Following(int leader, Replicas.Caller caller) {
+    ReplicaReceiver(int leader, ReplicaManager.Dialer dialer) {
         this.leader = leader;
-        this.caller = caller;
+        this.dialer = dialer;
         Thread.ofVirtual().name("replica receiver from node " + leader).start(this::receive);
-        Thread.ofVirtual().name("replica acks to node " + leader).start(this::report);
+        Thread.ofVirtual().name("replica acks to node " + leader).start(this::sendAcks);
     }
 
-    synchronized void add(Followed partition) {
-        followed.put(partition.id(), partition);
-        Runnable stored = () -> toReport(partition.id());
-        Runnable before = listeners.put(partition.id(), stored);
-        if (before != null) {
-            partition.log().removeListener(before);
+    synchronized void add(FollowerReplica partition) {
+        replicas.put(partition.id(), partition);
+        Runnable listener = () -> scheduleAck(partition.id());
+        Runnable previous = listeners.put(partition.id(), listener);
+        if (previous != null) {
+            partition.log().removeListener(previous);
         }
-        partition.log().addListener(stored);
-        toReport(partition.id());
+        partition.log().addListener(listener);
+        scheduleAck(partition.id());
     }
 
     /** Returns once nothing more is being applied to the partition. */
-    void remove(Followed partition) {
+    void remove(FollowerReplica partition) {
         synchronized (this) {
-            followed.remove(partition.id(), partition);
+            replicas.remove(partition.id(), partition);
             partition.log().removeListener(listeners.remove(partition.id()));
-            toReport(partition.id());
+            scheduleAck(partition.id());
         }
         synchronized (partition) {
             LOG.trace("{}: stopped following", partition.log().topicPartition());
@@ -73,21 +73,21 @@ final class Following implements AutoCloseable {
     }
 
     synchronized boolean isEmpty() {
-        return followed.isEmpty();
+        return replicas.isEmpty();
     }
 
-    private synchronized void toReport(PartitionId partition) {
-        if (toReport.add(partition)) {
+    private synchronized void scheduleAck(PartitionId partition) {
+        if (pendingAcks.add(partition)) {
             notifyAll();
         }
     }
 
     private void receive() {
-        FrameBuffer supplies = new FrameBuffer();
+        FrameBuffer buffer = new FrameBuffer();
         while (!isClosed()) {
             try (PeerStream connected = connect()) {
                 while (true) {
-                    take(connected.read(supplies));
+                    apply(connected.read(buffer));
                 }
             } catch (IOException e) {
                 LOG.debug("replication from leader {} disconnected: {}", leader, e.toString());
@@ -100,12 +100,12 @@ final class Following implements AutoCloseable {
     }
 
     private PeerStream connect() throws IOException {
-        PeerStream connected = caller.call(leader);
+        PeerStream connected = dialer.connect(leader);
         synchronized (this) {
             stream = connected;
-            taken = 0;
-            reported = 0;
-            toReport.addAll(followed.keySet());
+            appliedSequence = 0;
+            ackedSequence = 0;
+            pendingAcks.addAll(replicas.keySet());
             notifyAll();
         }
         return connected;
@@ -116,7 +116,7 @@ final class Following implements AutoCloseable {
             stream = null;
         }
         try {
-            closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            closing.await(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -126,83 +126,83 @@ final class Following implements AutoCloseable {
         return closed;
     }
 
-    private void take(ByteBuffer message) {
-        Supply supply = Supply.read(message);
-        List<Followed> awaited = new ArrayList<>();
+    private void apply(ByteBuffer message) {
+        ReplicateRequest supply = ReplicateRequest.read(message);
+        List<FollowerReplica> awaited = new ArrayList<>();
         List<PartitionId> done = new ArrayList<>();
-        for (Supply.Part part : supply.parts()) {
+        for (ReplicateRequest.Part part : supply.parts()) {
             ByteBuffer records = message.slice(message.position(), part.bytes());
             message.position(message.position() + part.bytes());
-            Followed partition = find(part.partition());
+            FollowerReplica partition = find(part.partition());
             if (partition == null) {
                 continue;
             }
-            if (part.answer() == null) {
+            if (part.result() == null) {
                 // One of the two nodes does not know the current leader epoch yet.
-                later(part.partition(), RETRY_MILLIS);
+                scheduleAckAfter(part.partition(), RETRY_BACKOFF_MS);
                 continue;
             }
             try {
-                if (take(partition, part, records)) {
+                if (apply(partition, part, records)) {
                     awaited.add(partition);
                 }
                 done.add(part.partition());
-                troubled.remove(part.partition());
+                failing.remove(part.partition());
             } catch (KafkaException e) {
-                if (troubled.add(part.partition())) {
+                if (failing.add(part.partition())) {
                     LOG.warn("{}: cannot replicate from leader {}, will retry: {}", partition.log().topicPartition(), leader, e.getMessage());
                 }
-                later(part.partition(), AFTER_TROUBLE_MILLIS);
+                scheduleAckAfter(part.partition(), ERROR_BACKOFF_MS);
             }
         }
         // One disk write covers all of them.
         awaited.forEach(partition -> partition.log().requestDurable());
         synchronized (this) {
-            taken = supply.number();
-            toReport.addAll(done);
+            appliedSequence = supply.sequence();
+            pendingAcks.addAll(done);
             notifyAll();
         }
     }
 
-    private boolean take(Followed partition, Supply.Part part, ByteBuffer records) {
+    private boolean apply(FollowerReplica partition, ReplicateRequest.Part part, ByteBuffer records) {
         synchronized (partition) {
             // This node may have become the leader meanwhile.
-            return find(part.partition()) == partition && partition.take(part, records);
+            return find(part.partition()) == partition && partition.apply(part, records);
         }
     }
 
-    private synchronized Followed find(PartitionId partition) {
-        return followed.get(partition);
+    private synchronized FollowerReplica find(PartitionId partition) {
+        return replicas.get(partition);
     }
 
-    private void later(PartitionId partition, long millis) {
+    private void scheduleAckAfter(PartitionId partition, long millis) {
         Thread.ofVirtual().start(() -> {
             try {
                 Thread.sleep(millis);
-                toReport(partition);
+                scheduleAck(partition);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });
     }
 
-    private void report() {
+    private void sendAcks() {
         try {
             while (true) {
                 PeerStream to;
                 long supply;
                 List<PartitionId> partitions;
                 synchronized (this) {
-                    while (!closed && (stream == null || toReport.isEmpty() && taken == reported)) {
+                    while (!closed && (stream == null || pendingAcks.isEmpty() && appliedSequence == ackedSequence)) {
                         wait();
                     }
                     if (closed) {
                         return;
                     }
                     to = stream;
-                    supply = taken;
-                    partitions = List.copyOf(toReport);
-                    toReport.clear();
+                    supply = appliedSequence;
+                    partitions = List.copyOf(pendingAcks);
+                    pendingAcks.clear();
                 }
                 send(to, supply, partitions);
             }
@@ -212,16 +212,16 @@ final class Following implements AutoCloseable {
     }
 
     private void send(PeerStream to, long supply, List<PartitionId> partitions) {
-        List<Report.Progress> progress = new ArrayList<>();
+        List<ReplicateAck.Progress> progress = new ArrayList<>();
         for (PartitionId partition : partitions) {
-            Followed known = find(partition);
-            progress.add(known == null ? new Report.Progress(partition, new FetchPosition(Report.GONE, 0, 0), 0, 0) : known.progress());
+            FollowerReplica replica = find(partition);
+            progress.add(replica == null ? new ReplicateAck.Progress(partition, new FetchPosition(ReplicateAck.NOT_FOLLOWING, 0, 0), 0, 0) : replica.progress());
         }
         try {
-            to.write(new Report(supply, progress).bytes());
+            to.write(new ReplicateAck(supply, progress).bytes());
             synchronized (this) {
                 if (stream == to) {
-                    reported = supply;
+                    ackedSequence = supply;
                 }
             }
         } catch (IOException _) {

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A leader whose followers are live but do not fetch. */
 @Timeout(30)
-class IsrWishesTest {
+class IsrUpdaterTest {
 
     private static final Uuid TOPIC = new Uuid(1, 1);
-    private static final long LAG_LIMIT = 300;
+    private static final long MAX_LAG_MS = 300;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static ClusterImage threeNodes() {
         List<MetadataRecord> records = new ArrayList<>();
@@ -51,7 +51,7 @@ class IsrWishesTest {
     }
 
     @Test
-    void whoTakesNothingForTooLongLeavesTheIsr() throws Exception {
+    void followersThatDoNotFetchLeaveTheIsr() throws Exception {
         ClusterImage image = threeNodes();
         BlockingQueue<List<MetadataRecord>> committed = new LinkedBlockingQueue<>();
         Images images = new Images() {
@@ -70,18 +70,18 @@ class IsrWishesTest {
                 // Nothing to close.
             }
         };
-        try (LogStore store = LogStore.open(folder, LogStoreConfig.standard(), Clock.systemUTC())) {
+        try (LogStore store = LogStore.open(directory, LogStoreConfig.standard(), Clock.systemUTC())) {
             PartitionLog log = store.create(new TopicPartition("orders", 0), TOPIC, LogConfig.defaults(), 0);
-            Leadership leadership = Leadership.begin(1, new PartitionId(TOPIC, 0), Assigned.of(image, image.topic("orders").orElseThrow(), 0), log, 0, LAG_LIMIT,
+            LeaderReplica leader = LeaderReplica.begin(1, new PartitionId(TOPIC, 0), PartitionAssignment.of(image, image.topic("orders").orElseThrow(), 0), log, 0, MAX_LAG_MS,
                     () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
             log.append(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("value".getBytes(StandardCharsets.UTF_8))), Origin.CLIENT, 0, true);
-            try (IsrWishes wishes = new IsrWishes(1, images, () -> List.of(leadership))) {
-                assertThat(wishes).isNotNull();
+            try (IsrUpdater updater = new IsrUpdater(1, images, () -> List.of(leader))) {
+                assertThat(updater).isNotNull();
                 MetadataRecord.PartitionSet set = (MetadataRecord.PartitionSet) committed.take().getFirst();
                 assertThat(set.state().isr()).containsExactly(1);
                 assertThat(set.state().leader()).isEqualTo(1);
             }
-            leadership.end();
+            leader.end();
         }
     }
 }

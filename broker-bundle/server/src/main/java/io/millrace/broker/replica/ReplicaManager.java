@@ -27,17 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Manages this node's replicas in a cluster, as leader or follower. The counterpart of Kafka's ReplicaManager. */
-public final class Replicas implements ReplicaRoles, AutoCloseable {
+public final class ReplicaManager implements ReplicaRoles, AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaManager.class);
     /** How long a follower may lag before an ISR shrink removes it; Kafka's {@code replica.lag.time.max.ms}. */
-    private static final long LAG_LIMIT_MILLIS = 10_000;
+    private static final long MAX_LAG_MS = 10_000;
 
     private final int self;
-    private final Caller caller;
-    private final IsrWishes wishes;
+    private final Dialer dialer;
+    private final IsrUpdater isrUpdater;
     private final ReplicationThrottle throttle;
-    private final Map<PartitionId, Leadership> leaderships = new ConcurrentHashMap<>();
+    private final Map<PartitionId, LeaderReplica> leaderReplicas = new ConcurrentHashMap<>();
     private final ReplicaRepair repair;
     private final Scrubber scrubber;
     private final Map<PartitionId, PartitionLog> logs = new ConcurrentHashMap<>();
@@ -46,28 +46,28 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     /** The logs of partitions without a leader. */
     private final Map<PartitionId, Supplier<ReplicaLogInfo>> offline = new ConcurrentHashMap<>();
     /** Confined to the thread that assigns roles, as are the following fields. */
-    private final Map<PartitionId, Followed> followed = new HashMap<>();
-    private final Map<PartitionId, Following> leaders = new HashMap<>();
+    private final Map<PartitionId, FollowerReplica> followerReplicas = new HashMap<>();
+    private final Map<PartitionId, ReplicaReceiver> receivers = new HashMap<>();
     private final Map<TopicPartition, PartitionId> ids = new HashMap<>();
     private final Map<PartitionId, Long> highWatermarks = new HashMap<>();
     /** Logs that this process has found in sync, or has truncated for a repair. */
-    private final Set<PartitionId> current = new HashSet<>();
-    private final Map<Integer, Following> byLeader = new ConcurrentHashMap<>();
+    private final Set<PartitionId> upToDate = new HashSet<>();
+    private final Map<Integer, ReplicaReceiver> receiversByLeader = new ConcurrentHashMap<>();
 
     /** Connects to the leaders that this node follows. */
     @FunctionalInterface
-    public interface Caller {
+    public interface Dialer {
 
         /** The connection closes when the node stops responding. */
-        PeerStream call(int node) throws IOException;
+        PeerStream connect(int node) throws IOException;
     }
 
     /** @param scrubBytesPerSecond the rate of background CRC checks; 0 disables them */
-    public Replicas(int self, Images images, Caller caller, LongSupplier scrubBytesPerSecond) {
+    public ReplicaManager(int self, Images images, Dialer dialer, LongSupplier scrubBytesPerSecond) {
         this.self = self;
-        this.caller = caller;
+        this.dialer = dialer;
         this.throttle = new ReplicationThrottle(self, images::image);
-        this.wishes = new IsrWishes(self, images, leaderships::values);
+        this.isrUpdater = new IsrUpdater(self, images, leaderReplicas::values);
         this.repair = new ReplicaRepair(self, images, logs.values());
         this.scrubber = new Scrubber(() -> List.copyOf(replicated.values()), scrubBytesPerSecond);
     }
@@ -79,32 +79,32 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     @Override
     public void becomeLeader(PartitionLog log, ClusterImage image, TopicImage topic) {
         PartitionId id = id(log, topic);
-        Assigned assigned = Assigned.of(image, topic, id.index());
-        assigned(id, log, image, assigned.state());
-        Leadership before = leaderships.get(id);
-        if (before != null && before.epoch() == assigned.state().leaderEpoch()) {
-            before.follow(assigned);
+        PartitionAssignment assigned = PartitionAssignment.of(image, topic, id.index());
+        applyAssignment(id, log, image, assigned.state());
+        LeaderReplica previous = leaderReplicas.get(id);
+        if (previous != null && previous.leaderEpoch() == assigned.state().leaderEpoch()) {
+            previous.update(assigned);
             return;
         }
         endLeadership(id);
-        unfollow(id);
-        leaderships.put(id, Leadership.begin(self, id, assigned, log, highWatermark(id, log), LAG_LIMIT_MILLIS, Replicas::now));
+        stopFollowing(id);
+        leaderReplicas.put(id, LeaderReplica.begin(self, id, assigned, log, highWatermark(id, log), MAX_LAG_MS, ReplicaManager::now));
     }
 
     @Override
     public void becomeFollower(PartitionLog log, ClusterImage image, TopicImage topic) {
         PartitionId id = id(log, topic);
         PartitionState state = image.partition(topic, id.index());
-        assigned(id, log, image, state);
+        applyAssignment(id, log, image, state);
         endLeadership(id);
-        Followed before = followed.get(id);
-        if (before != null && before.leaderEpoch() == state.leaderEpoch() && state.hasLeader()) {
-            if (current.contains(id)) {
-                before.mayMissTombstones(false);
+        FollowerReplica previous = followerReplicas.get(id);
+        if (previous != null && previous.leaderEpoch() == state.leaderEpoch() && state.hasLeader()) {
+            if (upToDate.contains(id)) {
+                previous.setMayMissTombstones(false);
             }
             return;
         }
-        unfollow(id);
+        stopFollowing(id);
         if (!log.isOnline()) {
             // The leader gets no fetches from this replica and removes it from the ISR.
             return;
@@ -116,17 +116,17 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
             log.requestDurable();
             offline.put(id, () -> log.isOnline() && log.storedOffset() == log.endOffset() ? LogDescription.of(log, state.leaderEpoch(), known) : null);
         } else if (state.presumedComplete().contains(self) || truncateDamage(id, log)) {
-            Followed next = new Followed(id, log, state.leaderEpoch(), highWatermark(id, log));
-            next.mayMissTombstones(!current.contains(id) && mayHaveMissedTombstones(log));
-            Following leader = byLeader.computeIfAbsent(state.leader(), node -> new Following(node, caller));
-            followed.put(id, next);
-            leaders.put(id, leader);
-            leader.add(next);
+            FollowerReplica next = new FollowerReplica(id, log, state.leaderEpoch(), highWatermark(id, log));
+            next.setMayMissTombstones(!upToDate.contains(id) && mayHaveMissedTombstones(log));
+            ReplicaReceiver receiver = receiversByLeader.computeIfAbsent(state.leader(), node -> new ReplicaReceiver(node, dialer));
+            followerReplicas.put(id, next);
+            receivers.put(id, receiver);
+            receiver.add(next);
         }
     }
 
     /** Applies the part of an assignment that is the same for leaders and followers. */
-    private void assigned(PartitionId id, PartitionLog log, ClusterImage image, PartitionState state) {
+    private void applyAssignment(PartitionId id, PartitionLog log, ClusterImage image, PartitionState state) {
         offline.remove(id);
         if (!log.isOnline()) {
             return;
@@ -143,7 +143,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         // The replacement for an unregistered node copies the log from the start, so it needs no tombstones.
         log.replica().retainTombstones(state.replicas().stream().anyMatch(node -> !state.isr().contains(node) && image.nodes().node(node).isPresent()));
         if (state.isr().contains(self)) {
-            current.add(id);
+            upToDate.add(id);
             log.replica().repaired();
         }
         if (ReplicaRepair.isDamaged(log) && state.presumedComplete().contains(self)) {
@@ -168,7 +168,7 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         try {
             if (ReplicaRepair.isDamaged(log)) {
                 log.replica().truncateDamage();
-                current.add(id);
+                upToDate.add(id);
             }
             return true;
         } catch (KafkaException e) {
@@ -207,19 +207,19 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
         PartitionId id = ids.remove(partition);
         if (id != null) {
             endLeadership(id);
-            unfollow(id);
+            stopFollowing(id);
             highWatermarks.remove(id);
             logs.remove(id);
             replicated.remove(id);
             offline.remove(id);
-            current.remove(id);
+            upToDate.remove(id);
         }
     }
 
     @Override
     public CompletableFuture<Errors> onRecordsDeleted(PartitionLog log, long offset) {
-        Leadership leadership = leaderships.get(new PartitionId(log.topicId(), log.topicPartition().partition()));
-        return leadership == null ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER) : leadership.deleted(offset);
+        LeaderReplica leader = leaderReplicas.get(new PartitionId(log.topicId(), log.topicPartition().partition()));
+        return leader == null ? CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER) : leader.deleted(offset);
     }
 
     private PartitionId id(PartitionLog log, TopicImage topic) {
@@ -227,30 +227,30 @@ public final class Replicas implements ReplicaRoles, AutoCloseable {
     }
 
     private void endLeadership(PartitionId id) {
-        Leadership before = leaderships.remove(id);
-        if (before != null) {
-            highWatermarks.put(id, before.end());
+        LeaderReplica previous = leaderReplicas.remove(id);
+        if (previous != null) {
+            highWatermarks.put(id, previous.end());
         }
     }
 
-    private void unfollow(PartitionId id) {
-        Followed before = followed.remove(id);
-        if (before != null) {
-            leaders.remove(id).remove(before);
-            highWatermarks.put(id, before.highWatermark());
+    private void stopFollowing(PartitionId id) {
+        FollowerReplica previous = followerReplicas.remove(id);
+        if (previous != null) {
+            receivers.remove(id).remove(previous);
+            highWatermarks.put(id, previous.highWatermark());
         }
     }
 
     /** Replicates to a follower until the connection closes. */
-    public void feed(Hello follower, PeerStream stream) throws IOException {
-        new Feed(follower, stream, leaderships::get, throttle).serve();
+    public void replicateTo(Hello follower, PeerStream stream) throws IOException {
+        new ReplicaSender(follower, stream, leaderReplicas::get, throttle).serve();
     }
 
     @Override
     public void close() {
-        wishes.close();
+        isrUpdater.close();
         repair.close();
         scrubber.close();
-        byLeader.values().forEach(Following::close);
+        receiversByLeader.values().forEach(ReplicaReceiver::close);
     }
 }

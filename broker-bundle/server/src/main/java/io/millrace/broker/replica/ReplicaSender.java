@@ -29,47 +29,47 @@ import org.slf4j.LoggerFactory;
  * One thread reads acknowledgements and another sends. One request is in flight at a time, and new records accumulate
  * for the next one. Nothing is sent while nothing changes.
  */
-final class Feed {
+final class ReplicaSender {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
-    private static final int MOST_BYTES = 8 * 1024 * 1024;
-    private static final int MOST_BYTES_OF_ONE = 1024 * 1024;
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSender.class);
+    private static final int MAX_REQUEST_BYTES = 8 * 1024 * 1024;
+    private static final int MAX_PARTITION_BYTES = 1024 * 1024;
     /**
      * The high watermark is sent with the next records. Without records it is sent at this interval; no producer waits
      * for it.
      */
-    private static final long TELLING_MILLIS = 500;
+    private static final long UPDATE_INTERVAL_MS = 500;
     /** The throttle is checked again after this time, because it may have been raised or removed. */
-    private static final long LONGEST_THROTTLE_MILLIS = 1_000;
+    private static final long MAX_THROTTLE_MS = 1_000;
 
-    private record Prepared(Supply supply, List<Records> records, int bytes) {
+    private record Prepared(ReplicateRequest request, List<Records> records, int bytes) {
     }
 
     private final Hello follower;
     private final PeerStream stream;
-    private final Function<PartitionId, Leadership> leaderships;
+    private final Function<PartitionId, LeaderReplica> leaders;
     private final ReplicationThrottle throttle;
-    private final Leadership.News news = this::isNew;
+    private final LeaderReplica.Listener listener = this::markReady;
     /** Partitions with a scheduled throttle check. Without this set, each append would start another waiting thread. */
     private final Set<PartitionId> throttled = ConcurrentHashMap.newKeySet();
     /** Partitions with an update that is not urgent. Confined to the sender thread, as are the next three fields. */
-    private final Set<PartitionId> untold = new HashSet<>();
+    private final Set<PartitionId> pendingUpdates = new HashSet<>();
     /** The offset from which records were last sent. */
     private final Map<PartitionId, Long> sentFrom = new HashMap<>();
-    private long toldAt = now();
-    private boolean isTimeToTell;
+    private long lastUpdateAt = now();
+    private boolean isUpdateDue;
     /** Guarded by {@code this}, as are the following fields. */
-    private final Map<PartitionId, Cursor> cursors = new HashMap<>();
-    private final Set<PartitionId> waiting = new LinkedHashSet<>();
-    private long sent;
-    private long taken;
-    private boolean ended;
+    private final Map<PartitionId, FollowerCursor> cursors = new HashMap<>();
+    private final Set<PartitionId> ready = new LinkedHashSet<>();
+    private long sentSequence;
+    private long ackedSequence;
+    private boolean closed;
 
-    /** @param leaderships returns null for a partition that this node does not lead */
-    Feed(Hello follower, PeerStream stream, Function<PartitionId, Leadership> leaderships, ReplicationThrottle throttle) {
+    /** @param leaders returns null for a partition that this node does not lead */
+    ReplicaSender(Hello follower, PeerStream stream, Function<PartitionId, LeaderReplica> leaders, ReplicationThrottle throttle) {
         this.follower = follower;
         this.stream = stream;
-        this.leaderships = leaderships;
+        this.leaders = leaders;
         this.throttle = throttle;
     }
 
@@ -78,29 +78,29 @@ final class Feed {
         Thread.ofVirtual().name("replica sender to node " + follower.node()).start(this::send);
         try {
             while (true) {
-                take(Report.read(stream.read()));
+                onAck(ReplicateAck.read(stream.read()));
             }
         } finally {
-            end();
+            close();
         }
     }
 
-    private void take(Report report) {
-        for (Report.Progress progress : report.progress()) {
-            Leadership leadership = leaderships.apply(progress.partition());
-            if (leadership != null) {
-                count(leadership, progress);
+    private void onAck(ReplicateAck ack) {
+        for (ReplicateAck.Progress progress : ack.progress()) {
+            LeaderReplica leader = leaders.apply(progress.partition());
+            if (leader != null) {
+                recordProgress(leader, progress);
             }
         }
         synchronized (this) {
-            taken = Math.max(taken, report.supply());
-            for (Report.Progress progress : report.progress()) {
-                if (progress.position().leaderEpoch() == Report.GONE) {
+            ackedSequence = Math.max(ackedSequence, ack.sequence());
+            for (ReplicateAck.Progress progress : ack.progress()) {
+                if (progress.position().leaderEpoch() == ReplicateAck.NOT_FOLLOWING) {
                     cursors.remove(progress.partition());
-                    waiting.remove(progress.partition());
+                    ready.remove(progress.partition());
                 } else {
-                    cursors.put(progress.partition(), Cursor.of(progress, cursors.get(progress.partition())));
-                    waiting.add(progress.partition());
+                    cursors.put(progress.partition(), FollowerCursor.of(progress, cursors.get(progress.partition())));
+                    ready.add(progress.partition());
                 }
             }
             notifyAll();
@@ -112,19 +112,19 @@ final class Feed {
      * appends. Must be called again before each send: this node may have become the leader after the follower's last
      * acknowledgement, and the partition would otherwise never be checked again.
      */
-    private void count(Leadership leadership, Report.Progress progress) {
+    private void recordProgress(LeaderReplica leader, ReplicateAck.Progress progress) {
         FetchPosition position = progress.position();
-        if (position.leaderEpoch() != leadership.epoch()) {
-            leadership.remove(news);
+        if (position.leaderEpoch() != leader.leaderEpoch()) {
+            leader.removeListener(listener);
             return;
         }
-        leadership.add(news);
+        leader.addListener(listener);
         try {
-            if (diverging(leadership.log(), position) == null && position.offset() <= leadership.log().endOffset()) {
-                leadership.fetched(new FollowerFetch(follower.node(), follower.nodeEpoch(), position.offset(), progress.journaled()), progress.start());
+            if (diverging(leader.log(), position) == null && position.offset() <= leader.log().endOffset()) {
+                leader.fetched(new FollowerFetch(follower.node(), follower.nodeEpoch(), position.offset(), progress.journaled()), progress.logStartOffset());
             }
         } catch (ApiException e) {
-            LOG.debug("{}: {}", leadership.log().topicPartition(), e.getMessage());
+            LOG.debug("{}: {}", leader.log().topicPartition(), e.getMessage());
         }
     }
 
@@ -137,23 +137,23 @@ final class Feed {
         return EpochEnd.diverging(new EpochEnd(end.leaderEpoch(), end.endOffset()), position.lastEpoch(), position.offset()).orElse(null);
     }
 
-    private synchronized void isNew(PartitionId partition) {
-        if (cursors.containsKey(partition) && waiting.add(partition)) {
+    private synchronized void markReady(PartitionId partition) {
+        if (cursors.containsKey(partition) && ready.add(partition)) {
             notifyAll();
         }
     }
 
     private void send() {
         try {
-            for (Map<PartitionId, Cursor> next = next(); next != null; next = next()) {
+            for (Map<PartitionId, FollowerCursor> next = next(); next != null; next = next()) {
                 Prepared prepared = prepare(next);
-                if (prepared.supply.parts().isEmpty()) {
+                if (prepared.request.parts().isEmpty()) {
                     continue;
                 }
                 synchronized (this) {
-                    sent = prepared.supply.number();
+                    sentSequence = prepared.request.sequence();
                 }
-                stream.write(prepared.supply.head(), prepared.bytes, channel -> {
+                stream.write(prepared.request.header(), prepared.bytes, channel -> {
                     for (Records records : prepared.records) {
                         write(records, channel);
                     }
@@ -175,93 +175,93 @@ final class Feed {
      *
      * @return null once the connection has closed
      */
-    private synchronized Map<PartitionId, Cursor> next() throws InterruptedException {
-        while (!ended && (taken < sent || !isAnyWaiting())) {
+    private synchronized Map<PartitionId, FollowerCursor> next() throws InterruptedException {
+        while (!closed && (ackedSequence < sentSequence || !isAnyReady())) {
             // A timed wait costs a timer. While a request is in flight, its acknowledgement ends the wait.
-            wait(untold.isEmpty() || taken < sent ? 0 : TELLING_MILLIS);
+            wait(pendingUpdates.isEmpty() || ackedSequence < sentSequence ? 0 : UPDATE_INTERVAL_MS);
         }
-        if (ended) {
+        if (closed) {
             return null;
         }
-        Map<PartitionId, Cursor> next = new LinkedHashMap<>();
-        for (PartitionId partition : waiting) {
+        Map<PartitionId, FollowerCursor> next = new LinkedHashMap<>();
+        for (PartitionId partition : ready) {
             next.put(partition, cursors.get(partition));
         }
-        waiting.clear();
+        ready.clear();
         return next;
     }
 
-    private boolean isAnyWaiting() {
-        isTimeToTell = !untold.isEmpty() && now() - toldAt >= TELLING_MILLIS;
-        if (isTimeToTell) {
-            untold.stream().filter(cursors::containsKey).forEach(waiting::add);
-            untold.clear();
-            toldAt = now();
+    private boolean isAnyReady() {
+        isUpdateDue = !pendingUpdates.isEmpty() && now() - lastUpdateAt >= UPDATE_INTERVAL_MS;
+        if (isUpdateDue) {
+            pendingUpdates.stream().filter(cursors::containsKey).forEach(ready::add);
+            pendingUpdates.clear();
+            lastUpdateAt = now();
         }
-        return !waiting.isEmpty();
+        return !ready.isEmpty();
     }
 
-    private Prepared prepare(Map<PartitionId, Cursor> asked) {
-        List<Supply.Part> parts = new ArrayList<>();
+    private Prepared prepare(Map<PartitionId, FollowerCursor> partitions) {
+        List<ReplicateRequest.Part> parts = new ArrayList<>();
         List<Records> all = new ArrayList<>();
         int bytes = 0;
-        for (Iterator<Map.Entry<PartitionId, Cursor>> left = asked.entrySet().iterator(); left.hasNext(); ) {
-            Map.Entry<PartitionId, Cursor> entry = left.next();
-            if (bytes >= MOST_BYTES) {
+        for (Iterator<Map.Entry<PartitionId, FollowerCursor>> iterator = partitions.entrySet().iterator(); iterator.hasNext(); ) {
+            Map.Entry<PartitionId, FollowerCursor> entry = iterator.next();
+            if (bytes >= MAX_REQUEST_BYTES) {
                 // The remaining partitions go first in the next request.
-                isNew(entry.getKey());
+                markReady(entry.getKey());
                 continue;
             }
-            Leadership leadership = leaderships.apply(entry.getKey());
-            Cursor cursor = entry.getValue();
+            LeaderReplica leader = leaders.apply(entry.getKey());
+            FollowerCursor cursor = entry.getValue();
             FetchPosition position = cursor.position();
-            if (leadership == null || leadership.epoch() != position.leaderEpoch()) {
-                parts.add(new Supply.Part(entry.getKey(), position, null, 0));
+            if (leader == null || leader.leaderEpoch() != position.leaderEpoch()) {
+                parts.add(new ReplicateRequest.Part(entry.getKey(), position, null, 0));
                 continue;
             }
-            count(leadership, cursor.progress());
-            long waits = throttle.waits(entry.getKey(), follower.node(), now());
-            if (waits > 0) {
+            recordProgress(leader, cursor.progress());
+            long delayMs = throttle.delayMs(entry.getKey(), follower.node(), now());
+            if (delayMs > 0) {
                 if (throttled.add(entry.getKey())) {
-                    later(entry.getKey(), Math.min(waits, LONGEST_THROTTLE_MILLIS));
+                    markReadyAfter(entry.getKey(), Math.min(delayMs, MAX_THROTTLE_MS));
                 }
                 continue;
             }
             try {
-                Records records = records(leadership.log(), position);
-                EpochEnd diverging = diverging(leadership.log(), position);
-                FetchAnswer answer = leadership.answer(diverging);
+                Records records = records(leader.log(), position);
+                EpochEnd diverging = diverging(leader.log(), position);
+                FetchResult result = leader.fetchResult(diverging);
                 boolean hasRecords = diverging == null && records.sizeInBytes() > 0;
-                boolean hasNews = hasRecords || cursor.isUrgent(answer) || isTimeToTell && cursor.isNews(answer);
+                boolean shouldSend = hasRecords || cursor.isUrgent(result) || isUpdateDue && cursor.hasUpdate(result);
                 // A partition that is sent is checked again when its acknowledgement arrives.
-                if (!hasNews && !cursor.isSettled(answer)) {
-                    untold.add(entry.getKey());
+                if (!shouldSend && !cursor.isSettled(result)) {
+                    pendingUpdates.add(entry.getKey());
                 }
-                if (hasNews) {
-                    told(entry.getKey(), answer);
-                    parts.add(new Supply.Part(entry.getKey(), position, answer, hasRecords ? records.sizeInBytes() : 0));
+                if (shouldSend) {
+                    markSent(entry.getKey(), result);
+                    parts.add(new ReplicateRequest.Part(entry.getKey(), position, result, hasRecords ? records.sizeInBytes() : 0));
                     if (hasRecords) {
-                        verifyIfRefused(entry.getKey(), leadership.log(), position.offset());
+                        verifyIfRepeated(entry.getKey(), leader.log(), position.offset());
                         all.add(records);
                         bytes += records.sizeInBytes();
-                        throttle.sent(entry.getKey(), follower.node(), records.sizeInBytes(), now());
+                        throttle.recordSent(entry.getKey(), follower.node(), records.sizeInBytes(), now());
                     }
                 }
             } catch (ApiException e) {
-                LOG.warn("{}: cannot replicate to node {}: {}", leadership.log().topicPartition(), follower.node(), e.getMessage());
+                LOG.warn("{}: cannot replicate to node {}: {}", leader.log().topicPartition(), follower.node(), e.getMessage());
             }
         }
-        return new Prepared(new Supply(sent + 1, parts), all, bytes);
+        return new Prepared(new ReplicateRequest(sentSequence + 1, parts), all, bytes);
     }
 
     /**
      * A follower that requests the same offset again may have found a bad CRC. The leader otherwise checks each CRC
      * only once after a start.
      */
-    private void verifyIfRefused(PartitionId partition, PartitionLog log, long offset) {
-        Long before = sentFrom.put(partition, offset);
-        if (before != null && before == offset) {
-            log.replica().verify(offset, MOST_BYTES_OF_ONE);
+    private void verifyIfRepeated(PartitionId partition, PartitionLog log, long offset) {
+        Long previous = sentFrom.put(partition, offset);
+        if (previous != null && previous == offset) {
+            log.replica().verify(offset, MAX_PARTITION_BYTES);
         }
     }
 
@@ -269,22 +269,22 @@ final class Feed {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    private void later(PartitionId partition, long millis) {
+    private void markReadyAfter(PartitionId partition, long millis) {
         Thread.ofVirtual().name("throttled replica").start(() -> {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
             throttled.remove(partition);
-            isNew(partition);
+            markReady(partition);
         });
     }
 
-    private synchronized void told(PartitionId partition, FetchAnswer answer) {
-        cursors.computeIfPresent(partition, (_, cursor) -> cursor.told(answer));
+    private synchronized void markSent(PartitionId partition, FetchResult result) {
+        cursors.computeIfPresent(partition, (_, cursor) -> cursor.afterSending(result));
     }
 
     private static Records records(PartitionLog log, FetchPosition position) {
         long end = log.endOffset();
         return position.offset() < log.startOffset() || position.offset() >= end ? MemoryRecords.EMPTY
-                : log.read(position.offset(), MOST_BYTES_OF_ONE, end, true);
+                : log.read(position.offset(), MAX_PARTITION_BYTES, end, true);
     }
 
     private static void write(Records records, TransferableChannel channel) throws IOException {
@@ -299,13 +299,13 @@ final class Feed {
         }
     }
 
-    private void end() {
+    private void close() {
         Set<PartitionId> followed;
         synchronized (this) {
-            ended = true;
+            closed = true;
             followed = Set.copyOf(cursors.keySet());
             notifyAll();
         }
-        followed.stream().map(leaderships).filter(leadership -> leadership != null).forEach(leadership -> leadership.remove(news));
+        followed.stream().map(leaders).filter(leader -> leader != null).forEach(leader -> leader.removeListener(listener));
     }
 }

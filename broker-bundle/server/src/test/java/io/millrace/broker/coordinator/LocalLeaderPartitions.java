@@ -22,7 +22,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param hasSuccessors whether it claims that other nodes could take over their leadership
  */
-public record OwnPartitions(LogStore store, boolean hasSuccessors) implements Partitions {
+public record LocalLeaderPartitions(LogStore store, boolean hasSuccessors) implements Partitions {
 
     private static Uuid id(String topic) {
         return new Uuid(7, topic.hashCode());

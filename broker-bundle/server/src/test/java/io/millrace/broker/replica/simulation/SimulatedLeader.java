@@ -1,9 +1,9 @@
 package io.millrace.broker.replica.simulation;
 
 import io.millrace.broker.control.IsrChangeRequest;
-import io.millrace.broker.replica.Assigned;
+import io.millrace.broker.replica.PartitionAssignment;
 import io.millrace.broker.replica.EpochEnd;
-import io.millrace.broker.replica.FetchAnswer;
+import io.millrace.broker.replica.FetchResult;
 import io.millrace.broker.replica.FetchPosition;
 import io.millrace.broker.replica.FollowerFetch;
 import io.millrace.broker.replica.LeaderState;
@@ -15,18 +15,18 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Drives a {@link LeaderState}. */
-final class Leading {
+final class SimulatedLeader {
 
     /** Receives the leader's response to a fetch. */
-    interface Reader {
-        void answered(FetchAnswer answer, List<long[]> records);
+    interface FetchCallback {
+        void onResult(FetchResult result, List<long[]> records);
     }
 
     /** A producer that wrote a record with acks=all and has not been acknowledged yet. */
     record Producer(long offset, long record) {
     }
 
-    private record Parked(FetchPosition position, long highWatermark, long awaited, Reader reader) {
+    private record Parked(FetchPosition position, long highWatermark, long awaited, FetchCallback callback) {
     }
 
     private final Replica replica;
@@ -37,9 +37,9 @@ final class Leading {
     private final List<Producer> producers = new ArrayList<>();
     /** The offsets that followers have reported as on stable storage. */
     private final Map<Integer, Long> stable = new HashMap<>();
-    private Assigned assigned;
+    private PartitionAssignment assigned;
 
-    Leading(Replica replica, Assigned assigned, long highWatermark) {
+    SimulatedLeader(Replica replica, PartitionAssignment assigned, long highWatermark) {
         this.replica = replica;
         this.cluster = replica.process.cluster;
         this.log = replica.log;
@@ -47,20 +47,20 @@ final class Leading {
         if (cluster.defect != Defect.EPOCH_WITH_FIRST_RECORD) {
             log.lead(assigned.state().leaderEpoch());
         }
-        this.state = new LeaderState(replica.process.machine.id, seen(assigned), log.endOffset(), log.journaledEnd(), highWatermark, cluster.lagLimit, now());
+        this.state = new LeaderState(replica.process.machine.id, withDefect(assigned), log.endOffset(), log.journaledEnd(), highWatermark, cluster.maxLagMs, now());
         if (log.journaledEnd() < log.endOffset()) {
             replica.journal();
         }
     }
 
     private long now() {
-        return cluster.agenda.now();
+        return cluster.scheduler.now();
     }
 
-    private Assigned seen(Assigned real) {
+    private PartitionAssignment withDefect(PartitionAssignment real) {
         return switch (cluster.defect) {
-            case MIN_ISR_IGNORED -> new Assigned(real.topic(), real.index(), real.state(), real.nodes(), 1);
-            case ANY_NODE_EPOCH -> new Assigned(real.topic(), real.index(), real.state(), Wrong.withoutEpochs(real.nodes()), real.minIsr());
+            case MIN_ISR_IGNORED -> new PartitionAssignment(real.topic(), real.index(), real.state(), real.nodes(), 1);
+            case ANY_NODE_EPOCH -> new PartitionAssignment(real.topic(), real.index(), real.state(), DefectInjection.withoutEpochs(real.nodes()), real.minIsr());
             default -> real;
         };
     }
@@ -74,18 +74,18 @@ final class Leading {
         return replica.process.hasLease();
     }
 
-    void follow(Assigned next) {
+    void update(PartitionAssignment next) {
         assigned = next;
-        state.follow(seen(next), now());
-        moved();
+        state.update(withDefect(next), now());
+        completeReady();
     }
 
     /** @return the producers that were still waiting */
     List<Producer> end() {
-        List<Producer> left = List.copyOf(producers);
+        List<Producer> waiting = List.copyOf(producers);
         state.end();
         state.due().forEach(Runnable::run);
-        return left;
+        return waiting;
     }
 
     /** @param acksAll whether the producer waits for the whole ISR */
@@ -99,7 +99,7 @@ final class Leading {
             waitOn(new Producer(log.endOffset(), record));
             replica.journal();
         }
-        moved();
+        completeReady();
     }
 
     void waitOn(Producer producer) {
@@ -107,7 +107,7 @@ final class Leading {
         state.await(producer.offset, error -> {
             producers.remove(producer);
             if (error == Errors.NONE) {
-                cluster.told(replica.partition).acknowledged(producer.offset - 1, producer.record);
+                cluster.history(replica.partition).acknowledged(producer.offset - 1, producer.record);
                 cluster.trace(replica.process.machine.id, "acknowledges %d at %d in %d", producer.record, producer.offset - 1, replica.partition);
             }
         });
@@ -115,83 +115,83 @@ final class Leading {
 
     void journaled() {
         if (cluster.defect == Defect.LEADER_COMMITS_ALONE) {
-            tellUpTo(log.journaledEnd());
+            acknowledgeUpTo(log.journaledEnd());
         }
         state.journaled(log.journaledEnd(), now());
-        moved();
+        completeReady();
     }
 
     /** Acknowledges records prematurely, for injected defects. */
-    private void tellUpTo(long offset) {
+    private void acknowledgeUpTo(long offset) {
         producers.stream().filter(producer -> producer.offset <= offset)
-                .forEach(producer -> cluster.told(replica.partition).acknowledged(producer.offset - 1, producer.record));
+                .forEach(producer -> cluster.history(replica.partition).acknowledged(producer.offset - 1, producer.record));
     }
 
-    /** @param reader null if the follower only reports its progress */
-    void fetched(int follower, long nodeEpoch, FetchPosition position, long journaled, Reader reader) {
+    /** @param callback null if the follower only reports its progress */
+    void fetched(int follower, long nodeEpoch, FetchPosition position, long journaled, FetchCallback callback) {
         if (position.leaderEpoch() != state.leaderEpoch()) {
             return;
         }
         Optional<EpochEnd> diverging = position.lastEpoch() < 0 ? Optional.empty()
                 : EpochEnd.diverging(log.endOfEpoch(position.lastEpoch()), position.lastEpoch(), position.offset());
         if (diverging.isPresent()) {
-            if (reader != null) {
-                reader.answered(answer(diverging.get()), List.of());
+            if (callback != null) {
+                callback.onResult(respond(diverging.get()), List.of());
             }
             return;
         }
         long known = cluster.defect == Defect.ANY_NODE_EPOCH ? 0 : nodeEpoch;
         state.fetched(new FollowerFetch(follower, known, position.offset(), journaled), now());
         stable.merge(follower, journaled, Math::max);
-        if (cluster.defect == Defect.WISH_NOT_COUNTED && state.canAcknowledge()) {
+        if (cluster.defect == Defect.PROPOSED_ISR_NOT_COUNTED && state.canAcknowledge()) {
             stable.put(replica.process.machine.id, log.journaledEnd());
-            tellUpTo(assigned.state().isr().stream().mapToLong(node -> stable.getOrDefault(node, 0L)).min().orElse(0));
+            acknowledgeUpTo(assigned.state().isr().stream().mapToLong(node -> stable.getOrDefault(node, 0L)).min().orElse(0));
         }
-        if (reader != null) {
+        if (callback != null) {
             // A follower that has caught up waits for new data. Others get a response at once.
             boolean hasAll = position.offset() == log.endOffset();
-            parked.put(follower, new Parked(position, hasAll ? state.highWatermark() : -1, hasAll ? state.awaited() : -1, reader));
+            parked.put(follower, new Parked(position, hasAll ? state.highWatermark() : -1, hasAll ? state.awaited() : -1, callback));
         }
-        moved();
+        completeReady();
     }
 
-    void answered(IsrChangeRequest wish, Errors error) {
-        state.answered(wish, error);
+    void onIsrChangeResponse(IsrChangeRequest request, Errors error) {
+        state.onIsrChangeResponse(request, error);
     }
 
     void tick() {
-        state.wish(now()).ifPresent(wish -> {
-            cluster.trace(replica.process.machine.id, "proposes ISR %s for partition %d", wish.isr().keySet(), replica.partition);
-            replica.ask(wish);
+        state.proposeIsrChange(now()).ifPresent(request -> {
+            cluster.trace(replica.process.machine.id, "proposes ISR %s for partition %d", request.isr().keySet(), replica.partition);
+            replica.requestIsrChange(request);
         });
         if (cluster.random.nextInt(5) == 0) {
             List<Parked> all = List.copyOf(parked.values());
             parked.clear();
-            all.forEach(this::answer);
+            all.forEach(this::respond);
         }
-        moved();
+        completeReady();
     }
 
     /** Completes all producers and parked fetches that are ready. */
-    private void moved() {
+    private void completeReady() {
         cluster.touch(replica.partition);
         if (serves()) {
             state.due().forEach(Runnable::run);
         }
-        for (Map.Entry<Integer, Parked> one : List.copyOf(parked.entrySet())) {
-            Parked waiting = one.getValue();
+        for (Map.Entry<Integer, Parked> entry : List.copyOf(parked.entrySet())) {
+            Parked waiting = entry.getValue();
             if (log.endOffset() > waiting.position.offset() || state.highWatermark() > waiting.highWatermark || state.awaited() > waiting.awaited) {
-                parked.remove(one.getKey());
-                answer(waiting);
+                parked.remove(entry.getKey());
+                respond(waiting);
             }
         }
     }
 
-    private void answer(Parked waiting) {
-        waiting.reader.answered(answer((EpochEnd) null), replica.read(waiting.position.offset()));
+    private void respond(Parked waiting) {
+        waiting.callback.onResult(respond((EpochEnd) null), replica.read(waiting.position.offset()));
     }
 
-    private FetchAnswer answer(EpochEnd diverging) {
-        return new FetchAnswer(log.startOffset(), state.highWatermark(), state.awaited(), diverging);
+    private FetchResult respond(EpochEnd diverging) {
+        return new FetchResult(log.startOffset(), state.highWatermark(), state.awaited(), diverging);
     }
 }

@@ -3,34 +3,34 @@ package io.millrace.broker.replica.simulation;
 import java.util.Arrays;
 
 /** Everything that clients have observed of one partition, on any node. */
-final class Told {
+final class ClientHistory {
 
-    private static final long NOTHING = 0;
+    private static final long NO_RECORD = 0;
 
     private final int partition;
     private long[] acknowledged = new long[64];
     /** The offsets of the acknowledged records, in the order of acknowledgement. */
-    private long[] told = new long[64];
+    private long[] acknowledgedOffsets = new long[64];
     private int count;
     /** The records that consumers could read. */
     private long[] visible = new long[64];
     private int visibleEnd;
     private long latest;
     private long committed;
-    private boolean hasLostUnwritten;
+    private boolean hasLostUnsynced;
 
-    Told(int partition) {
+    ClientHistory(int partition) {
         this.partition = partition;
     }
 
     void acknowledged(long offset, long record) {
-        acknowledged = longEnough(acknowledged, offset);
-        if (acknowledged[(int) offset] != NOTHING && acknowledged[(int) offset] != record) {
+        acknowledged = ensureCapacity(acknowledged, offset);
+        if (acknowledged[(int) offset] != NO_RECORD && acknowledged[(int) offset] != record) {
             throw new Violation("partition " + partition + ": both " + acknowledged[(int) offset] + " and " + record + " are acknowledged at offset " + offset);
         }
         acknowledged[(int) offset] = record;
-        told = longEnough(told, count);
-        told[count++] = offset;
+        acknowledgedOffsets = ensureCapacity(acknowledgedOffsets, count);
+        acknowledgedOffsets[count++] = offset;
     }
 
     int acknowledgedCount() {
@@ -38,7 +38,7 @@ final class Told {
     }
 
     long acknowledgedOffset(int number) {
-        return told[number];
+        return acknowledgedOffsets[number];
     }
 
     /** Returns the record that was acknowledged at that offset. */
@@ -47,8 +47,8 @@ final class Told {
     }
 
     /** Notes that a power loss destroyed records that were not on stable storage. Consumers may have seen them. */
-    void unwrittenLost() {
-        hasLostUnwritten = true;
+    void unsyncedLost() {
+        hasLostUnsynced = true;
     }
 
     /** Notes that a leader has committed up to that offset. */
@@ -63,12 +63,12 @@ final class Told {
      *     power loss
      */
     void visible(long offset, long record, boolean isNewest, String where) {
-        visible = longEnough(visible, offset);
+        visible = ensureCapacity(visible, offset);
         if (offset < visibleEnd && visible[(int) offset] != record) {
-            if (hasLostUnwritten && !isNewest) {
+            if (hasLostUnsynced && !isNewest) {
                 return;
             }
-            if (!hasLostUnwritten || offset < committed) {
+            if (!hasLostUnsynced || offset < committed) {
                 throw new Violation(where + ", partition " + partition + ": offset " + offset + " has " + record + ", but consumers have read "
                         + visible[(int) offset]);
             }
@@ -80,17 +80,17 @@ final class Told {
 
     /** Returns the lowest latest offset that the next consumer may be given. */
     long latest() {
-        return hasLostUnwritten ? Math.min(latest, committed) : latest;
+        return hasLostUnsynced ? Math.min(latest, committed) : latest;
     }
 
     void latest(long offset, long atLeast, String where) {
-        if (offset < (hasLostUnwritten ? Math.min(atLeast, committed) : atLeast)) {
+        if (offset < (hasLostUnsynced ? Math.min(atLeast, committed) : atLeast)) {
             throw new Violation(where + ", partition " + partition + ": returns latest offset " + offset + ", but an earlier consumer got " + atLeast);
         }
         latest = Math.max(latest, offset);
     }
 
-    private static long[] longEnough(long[] records, long offset) {
+    private static long[] ensureCapacity(long[] records, long offset) {
         return offset < records.length ? records : Arrays.copyOf(records, (int) (2 * offset));
     }
 }

@@ -4,9 +4,9 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /** The event queue of the simulation, in simulated milliseconds. Single-threaded and deterministic. */
-final class Agenda {
+final class Scheduler {
 
-    private record Event(long at, long number, Runnable what) {
+    private record Event(long at, long number, Runnable action) {
     }
 
     private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
@@ -17,8 +17,8 @@ final class Agenda {
         return now;
     }
 
-    void in(long delay, Runnable what) {
-        events.add(new Event(now + delay, count++, what));
+    void schedule(long delay, Runnable action) {
+        events.add(new Event(now + delay, count++, action));
     }
 
     /**
@@ -26,13 +26,13 @@ final class Agenda {
      *
      * @return false if no event is due by that time
      */
-    boolean next(long until) {
+    boolean runNext(long until) {
         if (events.isEmpty() || events.peek().at > until) {
             return false;
         }
         Event event = events.remove();
         now = event.at;
-        event.what.run();
+        event.action.run();
         return true;
     }
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** One run of a node, from start to stop: registration, heartbeats, metadata and replicas. */
-final class Process {
+final class NodeProcess {
 
     private static final int NOT_REGISTERED = -1;
 
@@ -28,7 +28,7 @@ final class Process {
     private long epoch = NOT_REGISTERED;
     private int applied;
 
-    Process(Machine machine) {
+    NodeProcess(Machine machine) {
         this.machine = machine;
         this.cluster = machine.cluster;
         this.incarnation = cluster.uuid();
@@ -40,12 +40,12 @@ final class Process {
     }
 
     void start() {
-        in(cluster.random.nextInt(20), this::beat);
-        in(cluster.random.nextInt(100), this::tick);
+        schedule(cluster.random.nextInt(20), this::heartbeat);
+        schedule(cluster.random.nextInt(100), this::tick);
     }
 
-    void in(long delay, Runnable what) {
-        cluster.agenda.in(delay, () -> machine.run(this, what));
+    void schedule(long delay, Runnable action) {
+        cluster.scheduler.schedule(delay, () -> machine.run(this, action));
     }
 
     long epoch() {
@@ -54,37 +54,37 @@ final class Process {
 
     /** Whether it may serve as a leader. */
     boolean hasLease() {
-        return lease.isValid(cluster.agenda.now()) || cluster.defect == Defect.LEASE_IGNORED;
+        return lease.isValid(cluster.scheduler.now()) || cluster.defect == Defect.LEASE_IGNORED;
     }
 
     /** Makes this node the active controller. */
-    void control(SimulatedController next) {
+    void becomeController(SimulatedController next) {
         controller = next;
     }
 
     /**
      * Whether the image has this process's registration. Assignments for an earlier registration do not apply to it.
      */
-    boolean isKnownTo(ClusterImage image) {
+    boolean isRegisteredIn(ClusterImage image) {
         return epoch != NOT_REGISTERED && image.nodes().node(machine.id).filter(node -> node.epoch() == epoch).isPresent();
     }
 
     void apply(int index) {
-        if (index > applied && machine.hearsMetadata()) {
+        if (index > applied && machine.receivesMetadata()) {
             applied = index;
             machine.applied = index;
-            follow();
+            applyImage();
         }
     }
 
-    private void follow() {
+    private void applyImage() {
         ClusterImage image = cluster.quorum.image(applied);
-        if (isKnownTo(image)) {
+        if (isRegisteredIn(image)) {
             if (machine.hasOldRelease && image.nodes().metadataVersion() > MetadataVersion.INITIAL) {
                 throw new Violation(machine + " is registered, and its release cannot read metadata version " + image.nodes().metadataVersion());
             }
             for (Replica replica : replicas) {
-                replica.follow(image);
+                replica.applyImage(image);
             }
         }
     }
@@ -97,30 +97,30 @@ final class Process {
         for (Replica replica : replicas) {
             replica.tick();
         }
-        in(100, this::tick);
+        schedule(100, this::tick);
     }
 
     /** Registers, or sends a heartbeat. */
-    private void beat() {
-        long sent = cluster.agenda.now();
+    private void heartbeat() {
+        long sent = cluster.scheduler.now();
         if (epoch == NOT_REGISTERED) {
             Registration registration = registration();
-            ask(there -> there.ask(controller -> controller.register(Wrong.trusted(registration, controller.image(), cluster.defect), cluster.agenda.now()), decision -> {
+            sendToController(remote -> remote.submit(controller -> controller.register(DefectInjection.trusted(registration, controller.image(), cluster.defect), cluster.scheduler.now()), decision -> {
                 if (decision.error() == Errors.NONE) {
-                    long registered = there.epoch(machine.id);
-                    reply(there.process, () -> registered(registered));
+                    long registered = remote.epoch(machine.id);
+                    reply(remote.process, () -> registered(registered));
                 } else if (decision.error() == Errors.UNSUPPORTED_VERSION) {
-                    reply(there.process, this::exit);
+                    reply(remote.process, this::exit);
                 }
             }));
         } else {
-            Heartbeat beat = new Heartbeat(machine.id, epoch, cluster.defect == Defect.LEASE_BEFORE_METADATA ? Long.MAX_VALUE : applied);
-            ask(there -> there.ask(controller -> controller.heartbeat(beat, cluster.agenda.now()), decision -> {
-                boolean live = decision.error() == Errors.NONE && there.isLive(machine.id, beat.epoch());
-                reply(there.process, () -> answered(beat, sent, decision.error(), live));
+            Heartbeat heartbeat = new Heartbeat(machine.id, epoch, cluster.defect == Defect.LEASE_BEFORE_METADATA ? Long.MAX_VALUE : applied);
+            sendToController(remote -> remote.submit(controller -> controller.heartbeat(heartbeat, cluster.scheduler.now()), decision -> {
+                boolean live = decision.error() == Errors.NONE && remote.isLive(machine.id, heartbeat.epoch());
+                reply(remote.process, () -> onHeartbeatResponse(heartbeat, sent, decision.error(), live));
             }));
         }
-        in(hasLease() ? LeaseTimes.DEFAULT.heartbeatInterval() : 100, this::beat);
+        schedule(hasLease() ? LeaseTimes.DEFAULT.heartbeatInterval() : 100, this::heartbeat);
     }
 
     private Registration registration() {
@@ -135,54 +135,54 @@ final class Process {
 
     private void exit() {
         machine.shutDown();
-        cluster.agenda.in(100, machine::start);
+        cluster.scheduler.schedule(100, machine::start);
     }
 
-    private void registered(long as) {
+    private void registered(long assignedEpoch) {
         if (epoch == NOT_REGISTERED) {
-            cluster.trace(machine.id, "is registered with epoch %d", as);
-            epoch = as;
-            machine.epoch = as;
+            cluster.trace(machine.id, "is registered with epoch %d", assignedEpoch);
+            epoch = assignedEpoch;
+            machine.epoch = assignedEpoch;
             machine.directory.registered(incarnation);
-            machine.isNew = false;
-            follow();
+            machine.hasUnreportedLoss = false;
+            applyImage();
         }
     }
 
-    private void answered(Heartbeat beat, long sent, Errors error, boolean live) {
-        if (beat.epoch() == epoch && live) {
+    private void onHeartbeatResponse(Heartbeat heartbeat, long sent, Errors error, boolean live) {
+        if (heartbeat.epoch() == epoch && live) {
             lease = lease.renewed(sent, LeaseTimes.DEFAULT);
-        } else if (beat.epoch() == epoch && error != Errors.NONE) {
+        } else if (heartbeat.epoch() == epoch && error != Errors.NONE) {
             cluster.trace(machine.id, "is no longer registered: %s", error);
             epoch = NOT_REGISTERED;
         }
     }
 
     /** Sends a request to the active controller. */
-    void ask(Consumer<SimulatedController> question) {
+    void sendToController(Consumer<SimulatedController> request) {
         int leader = cluster.quorum.leader();
         if (cluster.defect == Defect.FORMER_CONTROLLER_GRANTS && cluster.random.nextInt(3) > 0) {
-            cluster.machines.stream().filter(other -> other.process != null && other.process.controller != null).forEach(other -> send(other, question));
+            cluster.machines.stream().filter(other -> other.process != null && other.process.controller != null).forEach(other -> send(other, request));
         } else if (leader >= 0) {
-            send(cluster.machines.get(leader), question);
+            send(cluster.machines.get(leader), request);
         }
     }
 
-    private void send(Machine to, Consumer<SimulatedController> question) {
+    private void send(Machine to, Consumer<SimulatedController> request) {
         SimulatedController addressed = to.process == null ? null : to.process.controller;
-        cluster.network.send(machine, to, there -> {
+        cluster.network.send(machine, to, remote -> {
             // A request from a dead process never reaches a later controller.
-            if (there.controller != null && (machine.process == this || there.controller == addressed)) {
-                question.accept(there.controller);
+            if (remote.controller != null && (machine.process == this || remote.controller == addressed)) {
+                request.accept(remote.controller);
             }
         });
     }
 
     /** Delivers a response from another process to this one. */
-    void reply(Process from, Runnable what) {
-        cluster.network.send(from.machine, machine, there -> {
-            if (there == this) {
-                what.run();
+    void reply(NodeProcess from, Runnable action) {
+        cluster.network.send(from.machine, machine, remote -> {
+            if (remote == this) {
+                action.run();
             }
         });
     }

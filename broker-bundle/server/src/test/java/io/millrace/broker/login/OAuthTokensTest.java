@@ -21,15 +21,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class TokensTest {
+class OAuthTokensTest {
 
     private static final String ALLOWED = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AfterEach
-    void forget() {
+    void clearAllowedUrls() {
         System.clearProperty(ALLOWED);
     }
 
@@ -57,30 +57,30 @@ class TokensTest {
     }
 
     @Test
-    void aTokenOfTheProviderLetsItsUserIn() throws Exception {
+    void aTokenFromTheProviderAuthenticatesItsUser() throws Exception {
         RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
         key.setKeyId("one");
         RsaJsonWebKey other = RsaJwkGenerator.generateJwk(2048);
         other.setKeyId("one");
-        Path keys = Files.writeString(folder.resolve("keys.json"), new JsonWebKeySet(key).toJson());
+        Path keys = Files.writeString(directory.resolve("keys.json"), new JsonWebKeySet(key).toJson());
         OAuthTokens tokens = new OAuthTokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", keys.toUri().toString(), "sasl.oauthbearer.expected.audience", "millrace",
                 "sasl.oauthbearer.expected.issuer", "provider"));
         assertThat(login(tokens, token(key, "millrace", 5)).principal()).hasToString("User:ann");
         assertThat(tokens.principal(token(key, "millrace", 5)).map(Object::toString)).contains("User:ann");
         assertThat(tokens.principal("nonsense")).isEmpty();
         assertThat(login(tokens, token(key, "others", 5)).principal()).as("wrong audience").isNull();
-        SaslSession late = login(tokens, token(key, "millrace", -5));
-        assertThat(late.principal()).as("expired").isNull();
+        SaslSession expired = login(tokens, token(key, "millrace", -5));
+        assertThat(expired.principal()).as("expired").isNull();
         // The client acknowledges the error.
-        late.authenticate(new SaslAuthenticateRequestData().setAuthBytes(new byte[] {1}), 0);
-        assertThat(late.failure()).contains("no longer valid").doesNotContain("claims->");
+        expired.authenticate(new SaslAuthenticateRequestData().setAuthBytes(new byte[] {1}), 0);
+        assertThat(expired.failure()).contains("no longer valid").doesNotContain("claims->");
         assertThat(login(tokens, token(other, "millrace", 5)).principal()).as("signed with another key").isNull();
     }
 
     @Test
-    void withoutAProviderThereAreNoTokens() {
+    void aMissingJwksEndpointIsRejected() {
         assertThatThrownBy(() -> new OAuthTokens(Map.of())).isInstanceOf(IllegalStateException.class).hasMessageContaining("sasl.oauthbearer.jwks.endpoint.url");
-        assertThatThrownBy(() -> new OAuthTokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", folder.resolve("absent").toUri().toString())))
+        assertThatThrownBy(() -> new OAuthTokens(Map.of("sasl.oauthbearer.jwks.endpoint.url", directory.resolve("absent").toUri().toString())))
                 .isInstanceOf(IllegalStateException.class).hasMessageContaining("absent");
     }
 }

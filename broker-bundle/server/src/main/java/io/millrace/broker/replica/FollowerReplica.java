@@ -10,23 +10,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A follower replica on this node, for one leader epoch. One thread at a time applies what the leader sends. */
-final class Followed {
+final class FollowerReplica {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Followed.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerReplica.class);
 
     private final PartitionId id;
     private final PartitionLog log;
     private final FollowerState state;
-    private final ReplicaLog seen;
+    private final ReplicaLog logView;
     private final int leaderEpoch;
     private volatile long highWatermark;
     private volatile boolean mayMissTombstones;
 
-    Followed(PartitionId id, PartitionLog log, int leaderEpoch, long highWatermark) {
+    FollowerReplica(PartitionId id, PartitionLog log, int leaderEpoch, long highWatermark) {
         this.id = id;
         this.log = log;
         this.state = new FollowerState(leaderEpoch, highWatermark);
-        this.seen = new Seen(log);
+        this.logView = new LogView(log);
         this.leaderEpoch = leaderEpoch;
         this.highWatermark = highWatermark;
     }
@@ -35,8 +35,8 @@ final class Followed {
      * Sets whether the log must be copied from the start if the leader has compacted the next records; see
      * {@link MissedTombstones}.
      */
-    void mayMissTombstones(boolean may) {
-        mayMissTombstones = may;
+    void setMayMissTombstones(boolean value) {
+        mayMissTombstones = value;
     }
 
     PartitionId id() {
@@ -56,10 +56,10 @@ final class Followed {
         return highWatermark;
     }
 
-    Report.Progress progress() {
+    ReplicateAck.Progress progress() {
         // Read in this order, so that records appended in between are not reported as stored.
         long stored = log.storedOffset();
-        return new Report.Progress(id, state.position(seen), stored, log.startOffset());
+        return new ReplicateAck.Progress(id, state.position(logView), stored, log.startOffset());
     }
 
     /**
@@ -68,16 +68,16 @@ final class Followed {
      *
      * @return whether a producer waits for the appended records to reach stable storage
      */
-    boolean take(Supply.Part part, ByteBuffer records) {
-        FetchAnswer answer = part.answer();
+    boolean apply(ReplicateRequest.Part part, ByteBuffer records) {
+        FetchResult result = part.result();
         boolean awaited = false;
         long start = 0;
-        switch (state.answered(part.asked(), answer, seen)) {
+        switch (state.onFetchResult(part.position(), result, logView)) {
             case FollowerStep.Ignore _ -> {
                 return false;
             }
-            case FollowerStep.Cut(long offset) -> truncate(offset);
-            case FollowerStep.BeginAt(long offset) -> log.restartAt(offset);
+            case FollowerStep.Truncate(long offset) -> truncate(offset);
+            case FollowerStep.RestartAt(long offset) -> log.restartAt(offset);
             case FollowerStep.Append(long startOffset, boolean journal) -> {
                 awaited = journal;
                 if (records.hasRemaining()) {
@@ -87,13 +87,13 @@ final class Followed {
                 start = startOffset;
             }
         }
-        state.done(answer, seen);
+        state.onStepDone(result, logView);
         if (state.highWatermark() != highWatermark) {
             highWatermark = state.highWatermark();
             log.follow(highWatermark);
         }
         // This comes last, because only records below the high watermark can be deleted.
-        removeBefore(start);
+        advanceLogStart(start);
         return awaited;
     }
 
@@ -113,13 +113,13 @@ final class Followed {
         log.truncateTo(offset);
     }
 
-    private void removeBefore(long startOffset) {
+    private void advanceLogStart(long startOffset) {
         if (startOffset > log.startOffset() && startOffset <= log.highWatermark()) {
             log.deleteBefore(startOffset);
         }
     }
 
-    private record Seen(PartitionLog log) implements ReplicaLog {
+    private record LogView(PartitionLog log) implements ReplicaLog {
 
         @Override
         public long startOffset() {

@@ -7,14 +7,14 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
  * This node's role for a log: only copy, leader or follower. It implements leader fencing for appends: a write in an
  * old leader epoch is rejected. Changed with the log's append lock held; read by any thread.
  */
-public final class Role {
+public final class ReplicaRole {
 
-    private static final int NOBODY = Integer.MAX_VALUE;
+    private static final int FENCE_ALL = Integer.MAX_VALUE;
     /** Fails the requests that still wait when this node has become a follower. */
-    private static final Commitment OVER = new Commitment() {
+    private static final CommitTracker NOT_LEADER = new CommitTracker() {
 
         @Override
-        public void check() {
+        public void checkMinIsr() {
             // The leader epoch check rejects the write.
         }
 
@@ -24,7 +24,7 @@ public final class Role {
         }
 
         @Override
-        public boolean knowsEnd() {
+        public boolean isLatestOffsetKnown() {
             return false;
         }
 
@@ -44,18 +44,18 @@ public final class Role {
         }
     };
 
-    private int leastEpoch;
-    private volatile Commitment commitment;
+    private int minLeaderEpoch;
+    private volatile CommitTracker commitTracker;
 
-    /** @param with null if there are no other replicas */
-    public void lead(int epoch, Commitment with) {
-        leastEpoch = epoch;
-        commitment = with;
+    /** @param tracker null if there are no other replicas */
+    public void lead(int epoch, CommitTracker tracker) {
+        minLeaderEpoch = epoch;
+        commitTracker = tracker;
     }
 
     public void follow() {
-        leastEpoch = NOBODY;
-        commitment = OVER;
+        minLeaderEpoch = FENCE_ALL;
+        commitTracker = NOT_LEADER;
     }
 
     /**
@@ -63,14 +63,14 @@ public final class Role {
      *
      * @throws NotLeaderOrFollowerException if the leader epoch is fenced
      */
-    public void check(TopicPartition partition, int epoch) {
-        if (epoch < leastEpoch) {
+    public void checkLeaderEpoch(TopicPartition partition, int epoch) {
+        if (epoch < minLeaderEpoch) {
             throw new NotLeaderOrFollowerException(partition + ": leader epoch " + epoch + " is fenced; this node no longer leads in it");
         }
     }
 
     /** @return null if there are no other replicas */
-    public Commitment commitment() {
-        return commitment;
+    public CommitTracker commitTracker() {
+        return commitTracker;
     }
 }
