@@ -14,7 +14,7 @@ final class BackgroundStart {
 
     private static final long LOOK_EVERY_MILLIS = 20;
     /** What a node says that needs others: of its own cluster, or a Kafka cluster that is there. */
-    private static final List<String> WAITS = List.of("waiting for the metadata quorum", "waiting for the Kafka cluster", "waiting to join the group");
+    private static final List<String> WAITS = List.of("this node waits for the ", "this node is waiting for the ");
     private static final int LIMIT_SECONDS = 120;
 
     private final Options options;
