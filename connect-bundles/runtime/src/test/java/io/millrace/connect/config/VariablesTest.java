@@ -146,7 +146,7 @@ class VariablesTest {
         assertThat(resolved.restored(List.of(Map.of("made", "v-db-password")))).containsExactly(Map.of("made", "${vault:db:password}"));
         assertThat(Vault.asked).containsExactlyInAnyOrder("db [password, user]", " [key]");
         assertThatThrownBy(() -> resolved("${vault:down:x}")).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("config provider vault fails: java.lang.IllegalStateException: sealed");
+                .hasMessageContaining("config provider vault failed: java.lang.IllegalStateException: sealed");
     }
 
     @Test

@@ -15,7 +15,7 @@ class ReadinessTest {
     @Test
     void aTaskThatDoesNotDoItsWorkSaysWhyAndUntilWhen() {
         assertThat(Readiness.of(task(RunState.RUNNING, "", 0, 0, ""), 5_000)).isEqualTo(new Readiness("")).matches(Readiness::ready);
-        assertThat(Readiness.of(task(RunState.RUNNING, "", 0, 0, "database away"), 5_000).reason()).contains("again: database away");
+        assertThat(Readiness.of(task(RunState.RUNNING, "", 0, 0, "database away"), 5_000).reason()).contains("retriable error: database away");
         assertThat(Readiness.of(task(RunState.UNASSIGNED, "", 0, 0, ""), 5_000).reason()).startsWith("starting for 4000 ms;");
         assertThat(Readiness.of(task(RunState.RESTARTING, "", 3, 0, ""), 5_000).reason()).startsWith("starting for 4000 ms, restart 3;");
         assertThat(Readiness.of(task(RunState.FAILED, "x.Failure: broken\n\tat x", 2, 5_250, ""), 5_000).reason())
