@@ -135,8 +135,8 @@ public final class TopologyFlow implements Flow {
         Map<String, String> defaults = new HashMap<>();
         config.originalsWithPrefix(StreamsConfig.TOPIC_PREFIX).forEach((key, value) -> defaults.put(key, String.valueOf(value)));
         long additionalRetentionMs = config.getLong(StreamsConfig.WINDOW_STORE_CHANGE_LOG_ADDITIONAL_RETENTION_MS_CONFIG);
-        List<InternalTopic> own = new ArrayList<>();
-        repartition.forEach((name, topic) -> own.add(new InternalTopic(name, topic.numberOfPartitions().orElseThrow(), topic.properties(defaults, additionalRetentionMs))));
+        List<InternalTopic> internal = new ArrayList<>();
+        repartition.forEach((name, topic) -> internal.add(new InternalTopic(name, topic.numberOfPartitions().orElseThrow(), topic.properties(defaults, additionalRetentionMs))));
         List<Integer> tasks = new ArrayList<>();
         for (TopicsInfo part : topics) {
             int count = part.sourceTopics.stream()
@@ -144,10 +144,10 @@ public final class TopologyFlow implements Flow {
                     .max().orElse(0);
             tasks.add(count);
             if (count > 0) {
-                part.nonSourceChangelogTopics().forEach(topic -> own.add(new InternalTopic(topic.name(), count, topic.properties(defaults, additionalRetentionMs))));
+                part.nonSourceChangelogTopics().forEach(topic -> internal.add(new InternalTopic(topic.name(), count, topic.properties(defaults, additionalRetentionMs))));
             }
         }
-        return new Layout(tasks, own);
+        return new Layout(tasks, internal);
     }
 
     @Override
@@ -155,9 +155,9 @@ public final class TopologyFlow implements Flow {
         if (internalTopics.containsKey(topic)) {
             return false;
         }
-        AutoOffsetResetStrategy own = builder.offsetResetStrategy(topic);
-        return own == null ? "latest".equals(config.getMainConsumerConfigs("", "", 0).get(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG))
-                : own == AutoOffsetResetStrategy.LATEST;
+        AutoOffsetResetStrategy strategy = builder.offsetResetStrategy(topic);
+        return strategy == null ? "latest".equals(config.getMainConsumerConfigs("", "", 0).get(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG))
+                : strategy == AutoOffsetResetStrategy.LATEST;
     }
 
     @Override
