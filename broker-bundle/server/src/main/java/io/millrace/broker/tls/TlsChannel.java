@@ -76,7 +76,8 @@ public final class TlsChannel implements ByteChannel {
             if (isFirst) {
                 throw new EOFException("the peer closed the connection without sending anything, like a port probe");
             }
-            throw new SSLException("the client disconnected during the TLS handshake");
+            // PeerServer.isPlaintextPeer matches "went away".
+            throw new SSLException("the peer went away during the TLS handshake");
         }
     }
 
