@@ -60,20 +60,20 @@ class ClientListenerTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '>', value = {
-        "listen=0.0.0.0:9092 > lets other machines in without encryption and authentication",
-        "listeners=PLAINTEXT://:9092 > lets other machines in without encryption and authentication",
-        "listeners=SSL://0.0.0.0:9092 > lets other machines in",
-        "listeners=PLAINTEXT://127.0.0.1:9092,SSL://192.0.2.1:9093 ssl.client.auth=requested > SSL://192.0.2.1:9093 lets other machines in",
+        "listen=0.0.0.0:9092 > accepts connections from other machines without encryption and authentication",
+        "listeners=PLAINTEXT://:9092 > accepts connections from other machines without encryption and authentication",
+        "listeners=SSL://0.0.0.0:9092 > accepts connections from other machines",
+        "listeners=PLAINTEXT://127.0.0.1:9092,SSL://192.0.2.1:9093 ssl.client.auth=requested > SSL://192.0.2.1:9093 accepts connections from other machines",
         "listeners=PUBLIC://127.0.0.1:9092 > add PUBLIC:SASL_SSL",
         "listeners=PUBLIC://127.0.0.1:9092 listener.security.protocol.map=PUBLIC:TLS > is not NAME:PROTOCOL",
-        "listeners=127.0.0.1:9092 > is no listener; write NAME://HOST:PORT",
-        "listeners=SSL://127.0.0.1:1,ssl://127.0.0.1:2 > has SSL twice",
-        "listeners=CONTROLLER://127.0.0.1:9093 > has none for clients",
+        "listeners=127.0.0.1:9092 > is not a listener; use NAME://HOST:PORT",
+        "listeners=SSL://127.0.0.1:1,ssl://127.0.0.1:2 > contains SSL twice",
+        "listeners=CONTROLLER://127.0.0.1:9093 > has no client listener",
         "listeners=PLAINTEXT://127.0.0.1:9092 advertised.listeners=PUBLIC://kafka:9092 > names PUBLIC, which is not in listeners",
         "listeners=PLAINTEXT://127.0.0.1:9092 listen=127.0.0.1:9092 > are both set; remove one of them",
-        "listeners=PLAINTEXT://127.0.0.1:9092 listen.protocol=SASL_SSL > listen.protocol belongs to listen",
-        "listen=127.0.0.1:9092 listen.protocol=TLS > is no protocol",
-        "listeners=SSL://127.0.0.1:9092 listener.name.public.ssl.client.auth=required > there is no listener of that name; there are ssl",
+        "listeners=PLAINTEXT://127.0.0.1:9092 listen.protocol=SASL_SSL > listen.protocol applies only to listen",
+        "listen=127.0.0.1:9092 listen.protocol=TLS > is not a security protocol",
+        "listeners=SSL://127.0.0.1:9092 listener.name.public.ssl.client.auth=required > no listener has that name; the listeners are ssl",
         "listeners=SSL://127.0.0.1:9092 listener.name.ssl.ssl.cleint.auth=required > listener.name.ssl.ssl.cleint.auth has no effect",
         "listeners=SASL_SSL://127.0.0.1:9092 listener.name.sasl_ssl.plain.sasl.jaas.config=x > add them with 'millrace user add NAME'"})
     void invalidListenersAreRejectedWithTheFix(String settings, String message) {

@@ -117,7 +117,7 @@ class ClusterAdministrationTest {
     @Test
     void newPartitionsHaveAsManyReplicasAsTheFirst() throws Exception {
         assertThatThrownBy(() -> admin.createTopics(List.of(new NewTopic("uneven", Map.of(0, List.of(1, 2), 1, List.of(1))))).all().get())
-                .cause().isInstanceOf(InvalidReplicaAssignmentException.class).hasMessageContaining("partition 1: the assignment names 1 nodes; name 2");
+                .cause().isInstanceOf(InvalidReplicaAssignmentException.class).hasMessageContaining("partition 1: the assignment has 1 replicas; it needs 2");
         createAndFill("even", List.of(1, 2), "value");
         assertThatThrownBy(() -> admin.createPartitions(Map.of("even", NewPartitions.increaseTo(2, List.of(ALL)))).all().get())
                 .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);

@@ -211,16 +211,16 @@ class ConfigsTest {
 
     @Test
     void whatCannotChangeOrBeAppliedIsRefusedAndNotStored() throws Exception {
-        assertRefused(NODE, InvalidRequestException.class, "num.partitions is read-only, set it in millrace.properties and restart", OpType.SET, "num.partitions", "2");
+        assertRefused(NODE, InvalidRequestException.class, "num.partitions is read-only; set it in millrace.properties and restart", OpType.SET, "num.partitions", "2");
         assertRefused(NODE, InvalidRequestException.class, "Unknown broker config name: mesage.max.bytes; did you mean message.max.bytes?",
                 OpType.SET, "mesage.max.bytes", "2");
-        assertRefused(NODE, InvalidRequestException.class, "num.io.threads is not used by this node: a thread per connection, virtual as a rule",
+        assertRefused(NODE, InvalidRequestException.class, "num.io.threads is not used by this node: each connection has its own thread, usually a virtual one",
                 OpType.SET, "num.io.threads", "2");
-        assertRefused(NODE, InvalidRequestException.class, "sasl.kerberos.service.name is not used by this node: there is no Kerberos",
+        assertRefused(NODE, InvalidRequestException.class, "sasl.kerberos.service.name is not used by this node: Kerberos is not supported",
                 OpType.SET, "sasl.kerberos.service.name", "x");
         assertRefused(NODE, InvalidRequestException.class, "Invalid value 5 for configuration log.segment.bytes", OpType.SET, "log.segment.bytes", "5");
         assertRefused(NODE, InvalidRequestException.class, "Invalid value 0 for configuration max.connections", OpType.SET, "max.connections", "0");
-        assertRefused(ALL_NODES, InvalidRequestException.class, "min.compaction.lag.ms (10) is more than max.compaction.lag.ms (5)",
+        assertRefused(ALL_NODES, InvalidRequestException.class, "min.compaction.lag.ms (10) is greater than max.compaction.lag.ms (5)",
                 OpType.SET, "log.cleaner.min.compaction.lag.ms", "10", OpType.SET, "log.cleaner.max.compaction.lag.ms", "5");
         assertThat(describe(ALL_NODES).entries()).isEmpty();
         assertThat(describe(NODE).entries()).noneMatch(entry -> entry.source() == ConfigSource.DYNAMIC_BROKER_CONFIG);
@@ -281,7 +281,7 @@ class ConfigsTest {
         assertRefused(TOPIC, InvalidConfigurationException.class, "Unknown topic config name: retention", OpType.SET, "retention", "1");
         assertRefused(TOPIC, InvalidRequestException.class, "Null value not supported for : retention.ms", OpType.SET, "retention.ms", null);
         assertRefused(TOPIC, InvalidRequestException.class, "duplicate config keys", OpType.SET, "retention.ms", "1", OpType.SET, "retention.ms", "2");
-        assertRefused(TOPIC, InvalidConfigurationException.class, "there is no remote storage", OpType.SET, "remote.storage.enable", "true");
+        assertRefused(TOPIC, InvalidConfigurationException.class, "tiered storage is not supported", OpType.SET, "remote.storage.enable", "true");
         assertRefused(new ConfigResource(Type.TOPIC, "none"), UnknownTopicOrPartitionException.class, "none", OpType.SET, "retention.ms", "1");
         assertRefused(new ConfigResource(Type.TOPIC, "bad name"), InvalidTopicException.class, "bad name", OpType.SET, "retention.ms", "1");
         assertRefused(new ConfigResource(Type.TOPIC, ""), InvalidRequestException.class, "Default topic resources are not allowed", OpType.SET, "retention.ms", "1");
@@ -306,9 +306,9 @@ class ConfigsTest {
         assertNotCreated(new NewTopic("c", -2, (short) 1), InvalidPartitionsException.class, "-2");
         assertNotCreated(new NewTopic("c", 1, (short) 0), InvalidReplicationFactorException.class, "larger than 0");
         assertNotCreated(new NewTopic("c", 1, (short) 2), InvalidReplicationFactorException.class, "1 node");
-        assertNotCreated(new NewTopic("c", Map.of(0, List.of(1), 2, List.of(1))), InvalidReplicaAssignmentException.class, "without a gap");
-        assertNotCreated(new NewTopic("c", Map.of(0, List.of(99))), InvalidReplicaAssignmentException.class, "no node 99");
-        assertNotCreated(new NewTopic("c", Map.of(0, List.of())), InvalidReplicaAssignmentException.class, "names no node");
+        assertNotCreated(new NewTopic("c", Map.of(0, List.of(1), 2, List.of(1))), InvalidReplicaAssignmentException.class, "without gaps");
+        assertNotCreated(new NewTopic("c", Map.of(0, List.of(99))), InvalidReplicaAssignmentException.class, "node 99 does not exist");
+        assertNotCreated(new NewTopic("c", Map.of(0, List.of())), InvalidReplicaAssignmentException.class, "is empty");
         assertNotCreated(new NewTopic("c", Map.of(0, List.of(1, 1))), InvalidReplicaAssignmentException.class, "more than once");
         assertNotCreated(new NewTopic("c", 1, (short) 1).configs(Map.of("segment.bytes", "100")), InvalidConfigurationException.class, "at least 1048576");
         admin.createTopics(List.of(new NewTopic("m", Map.of(0, List.of(1), 1, List.of(1)))), new CreateTopicsOptions().validateOnly(true)).all().get();
@@ -326,7 +326,7 @@ class ConfigsTest {
         assertRefused(() -> admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(3, List.of(List.of(1))))).all().get(),
                 InvalidReplicaAssignmentException.class, "1 assignments for 2 new partitions");
         assertRefused(() -> admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(2, List.of(List.of(9))))).all().get(),
-                InvalidReplicaAssignmentException.class, "no node 9");
+                InvalidReplicaAssignmentException.class, "node 9 does not exist");
         admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(2, List.of(List.of(1))))).all().get();
         assertThat(admin.describeTopics(List.of("orders")).allTopicNames().get().get("orders").partitions()).hasSize(2);
     }

@@ -219,7 +219,7 @@ class ConnectionLimitsTest {
         served(ONE);
         assertThat(connect(ONE).isClosedByBroker()).isTrue();
         assertThatThrownBy(() -> set("max.connections.per.ip.overrides", "no.such.host.invalid:3")).cause().isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining("there is no such host");
+                .hasMessageContaining("unknown host");
         broker.close();
         start();
         served(ONE);

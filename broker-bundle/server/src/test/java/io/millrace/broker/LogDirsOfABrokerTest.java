@@ -147,7 +147,7 @@ class LogDirsOfABrokerTest {
         try (BrokerServer broker = start(); Admin admin = new TestClients(broker).admin()) {
             TestClients clients = new TestClients(broker);
             assertThatThrownBy(() -> admin.incrementalAlterConfigs(Map.of(node, List.of(cordoned(dir("none").toString())))).all().get())
-                    .hasCauseInstanceOf(InvalidRequestException.class).hasMessageContaining(dir("none") + " is none of the log folders");
+                    .hasCauseInstanceOf(InvalidRequestException.class).hasMessageContaining(dir("none") + " is not one of the log directories");
             assertThatThrownBy(() -> admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""),
                     List.of(cordoned(dir("one").toString())))).all().get()).hasCauseInstanceOf(InvalidRequestException.class);
             admin.incrementalAlterConfigs(Map.of(node, List.of(cordoned(dir("one").toString())))).all().get();

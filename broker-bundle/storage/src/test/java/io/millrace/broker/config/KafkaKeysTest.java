@@ -109,10 +109,10 @@ class KafkaKeysTest {
 
     @ParameterizedTest
     @CsvSource({
-        "retention.ms, abc, Invalid value abc for configuration retention.ms: it must be a whole number",
+        "retention.ms, abc, Invalid value abc for configuration retention.ms: it must be an integer",
         "retention.ms, -2, Invalid value -2 for configuration retention.ms: it must be at least -1",
         "segment.bytes, 1048575, Invalid value 1048575 for configuration segment.bytes: it must be at least 1048576",
-        "segment.bytes, 2147483648, Invalid value 2147483648 for configuration segment.bytes: it must be a whole number from -2147483648 to 2147483647",
+        "segment.bytes, 2147483648, Invalid value 2147483648 for configuration segment.bytes: it must be an integer from -2147483648 to 2147483647",
         "cleanup.policy, shred, 'Invalid value shred for configuration cleanup.policy: it must be a list of compact, delete'",
         "compression.type, none, 'Invalid value none for configuration compression.type: it must be one of uncompressed, zstd, lz4, snappy, gzip, producer'",
         "compression.gzip.level, 0, 'Invalid value 0 for configuration compression.gzip.level: it must be 1 to 9, or -1'",
@@ -143,6 +143,6 @@ class KafkaKeysTest {
 
     @Test
     void readOnlyKeysSayHowTheyChange() {
-        assertThatThrownBy(() -> BrokerKeys.dynamic("num.partitions")).hasMessage("num.partitions is read-only, set it in millrace.properties and restart");
+        assertThatThrownBy(() -> BrokerKeys.dynamic("num.partitions")).hasMessage("num.partitions is read-only; set it in millrace.properties and restart");
     }
 }

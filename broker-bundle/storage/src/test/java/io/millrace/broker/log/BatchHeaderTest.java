@@ -78,7 +78,7 @@ class BatchHeaderTest {
     @ValueSource(longs = {7, -7, Long.MAX_VALUE - 10})
     void offsetsAreTheBrokersToGive(long baseOffset) {
         assertThatThrownBy(() -> stored(batch(baseOffset, CompressionType.NONE))).isInstanceOf(InvalidRecordException.class)
-                .hasMessageContaining("begins with offset " + baseOffset);
+                .hasMessageContaining("has base offset " + baseOffset);
         assertThat(validator.validate(batch(7, CompressionType.NONE), Origin.COORDINATOR, limits, NOW).firstBatch().baseOffset()).isEqualTo(7);
     }
 }
