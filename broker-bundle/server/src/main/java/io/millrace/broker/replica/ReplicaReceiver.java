@@ -127,10 +127,10 @@ final class ReplicaReceiver implements AutoCloseable {
     }
 
     private void apply(ByteBuffer message) {
-        ReplicateRequest supply = ReplicateRequest.read(message);
+        ReplicateRequest request = ReplicateRequest.read(message);
         List<FollowerReplica> awaited = new ArrayList<>();
         List<PartitionId> done = new ArrayList<>();
-        for (ReplicateRequest.Part part : supply.parts()) {
+        for (ReplicateRequest.Part part : request.parts()) {
             ByteBuffer records = message.slice(message.position(), part.bytes());
             message.position(message.position() + part.bytes());
             FollowerReplica partition = find(part.partition());
@@ -158,7 +158,7 @@ final class ReplicaReceiver implements AutoCloseable {
         // One disk write covers all of them.
         awaited.forEach(partition -> partition.log().requestDurable());
         synchronized (this) {
-            appliedSequence = supply.sequence();
+            appliedSequence = request.sequence();
             pendingAcks.addAll(done);
             notifyAll();
         }
@@ -190,7 +190,7 @@ final class ReplicaReceiver implements AutoCloseable {
         try {
             while (true) {
                 PeerStream to;
-                long supply;
+                long sequence;
                 List<PartitionId> partitions;
                 synchronized (this) {
                     while (!closed && (stream == null || pendingAcks.isEmpty() && appliedSequence == ackedSequence)) {
@@ -200,28 +200,28 @@ final class ReplicaReceiver implements AutoCloseable {
                         return;
                     }
                     to = stream;
-                    supply = appliedSequence;
+                    sequence = appliedSequence;
                     partitions = List.copyOf(pendingAcks);
                     pendingAcks.clear();
                 }
-                send(to, supply, partitions);
+                send(to, sequence, partitions);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void send(PeerStream to, long supply, List<PartitionId> partitions) {
+    private void send(PeerStream to, long sequence, List<PartitionId> partitions) {
         List<ReplicateAck.Progress> progress = new ArrayList<>();
         for (PartitionId partition : partitions) {
             FollowerReplica replica = find(partition);
             progress.add(replica == null ? new ReplicateAck.Progress(partition, new FetchPosition(ReplicateAck.NOT_FOLLOWING, 0, 0), 0, 0) : replica.progress());
         }
         try {
-            to.write(new ReplicateAck(supply, progress).bytes());
+            to.write(new ReplicateAck(sequence, progress).bytes());
             synchronized (this) {
                 if (stream == to) {
-                    ackedSequence = supply;
+                    ackedSequence = sequence;
                 }
             }
         } catch (IOException _) {
