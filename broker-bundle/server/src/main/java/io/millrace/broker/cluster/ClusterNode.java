@@ -215,7 +215,7 @@ final class ClusterNode implements AutoCloseable {
             }
             if (System.nanoTime() - loggedAt > TimeUnit.SECONDS.toNanos(LOG_INTERVAL_SECONDS)) {
                 loggedAt = System.nanoTime();
-                LOG.warn("this node is waiting for the metadata quorum: {}", QuorumDiagnosis.describe(quorum));
+                LOG.warn("this node waits for the others to form a metadata quorum: {}", QuorumDiagnosis.describe(quorum));
             }
             Thread.sleep(50);
             request = requests.apply(brokerEpoch());
