@@ -26,9 +26,9 @@ public final class LiveCopy {
             try {
                 copyOnce(source, target, fileNames, options, copied);
                 return;
-            } catch (NoSuchFileException | UncheckedIOException vanished) {
+            } catch (NoSuchFileException | UncheckedIOException e) {
                 if (attempt == ATTEMPTS) {
-                    throw vanished;
+                    throw e;
                 }
                 for (Path file : copied) {
                     Files.delete(file);

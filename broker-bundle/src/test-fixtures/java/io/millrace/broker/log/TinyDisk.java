@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A real file system that is soon really full: a tmpfs. */
+/** A small tmpfs, for tests that need a disk to be really full. */
 public final class TinyDisk implements AutoCloseable {
 
     private final Path path;
@@ -19,31 +19,31 @@ public final class TinyDisk implements AutoCloseable {
     }
 
     /** Skips the test where it cannot be mounted. */
-    public static TinyDisk mount(Path folder, int bytes) throws IOException, InterruptedException {
+    public static TinyDisk mount(Path directory, int bytes) throws IOException, InterruptedException {
         assumeTrue("root".equals(System.getProperty("user.name")), "a full disk is not tested: mounting a small tmpfs needs root");
-        Files.createDirectories(folder);
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=" + bytes, "tmpfs", folder.toString()), "a full disk is not tested: a tmpfs cannot be mounted here");
-        return new TinyDisk(folder);
+        Files.createDirectories(directory);
+        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=" + bytes, "tmpfs", directory.toString()), "a full disk is not tested: a tmpfs cannot be mounted here");
+        return new TinyDisk(directory);
     }
 
     private static boolean run(String... command) throws InterruptedException {
         try {
             return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
-        } catch (IOException notInstalled) {
+        } catch (IOException _) {
             return false;
         }
     }
 
-    /** Takes all the space there is but for so many bytes. @return the file that has it */
-    public Path fill(long left) throws IOException {
+    /** Fills the disk until at most {@code freeBytes} are free, and returns the filler file. */
+    public Path fill(long freeBytes) throws IOException {
         Path file = path.resolve("others");
         byte[] block = new byte[4096];
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            while (path.toFile().getUsableSpace() > left) {
+            while (path.toFile().getUsableSpace() > freeBytes) {
                 out.write(block);
             }
-        } catch (IOException full) {
-            assertThat(full).hasMessageContaining("No space");
+        } catch (IOException e) {
+            assertThat(e).hasMessageContaining("No space");
         }
         return file;
     }
