@@ -205,6 +205,6 @@ class OperatorsTest {
 
         assertThat(Json.number(object, "b")).isEqualTo(1);
         assertThat(json.serializer().serialize("t", object)).isEqualTo(bytes);
-        assertThatThrownBy(() -> Json.text(object, "b")).hasMessage("member \"b\" should be a text and is 1");
+        assertThatThrownBy(() -> Json.text(object, "b")).hasMessage("field \"b\" must be a string but is 1");
     }
 }

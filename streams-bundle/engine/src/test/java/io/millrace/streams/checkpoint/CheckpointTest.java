@@ -52,7 +52,7 @@ class CheckpointTest {
     @Test
     void windowsOfAnotherSizeDoNotFit() {
         assertThatThrownBy(() -> stored().check("j", counting(60), THERE)).isInstanceOf(UnfitStateException.class)
-                .hasMessageContaining("does not fit").hasMessageContaining("counts of 600000 ms").hasMessageContaining("counts of 3600000 ms");
+                .hasMessageContaining("is incompatible").hasMessageContaining("counts of 600000 ms").hasMessageContaining("counts of 3600000 ms");
     }
 
     @Test
@@ -84,7 +84,7 @@ class CheckpointTest {
 
         assertThat(before.change(new Topics(Map.of("in", new Topics.Topic("t1", 1), "more", new Topics.Topic("t2", 1))))).isEmpty();
         assertThat(before.change(new Topics(Map.of("in", new Topics.Topic("t1", 2))))).hasValue("topic in has 2 partitions instead of 1");
-        assertThat(before.change(new Topics(Map.of("in", new Topics.Topic("t2", 1))))).hasValue("topic in was deleted and made anew");
+        assertThat(before.change(new Topics(Map.of("in", new Topics.Topic("t2", 1))))).hasValue("topic in was deleted and recreated");
         assertThat(before.change(new Topics(Map.of()))).hasValue("topic in was deleted");
     }
 }
