@@ -131,7 +131,7 @@ class ConsoleIT {
             assertThat(printed.output()).isEqualTo("{\"what\":\"three apples\"}\n{\"what\":\"pears\"}\n");
             Result written = Millrace.command(Duration.ofSeconds(60), "produce", "orders", "--value-as", "converter", "--url", millrace.url(), "{\"what\":\"plums\"}",
                     "{\"wat\":\"figs\"}", "{\"what\":\"quinces\"}");
-            assertThat(written.output()).contains("value 2: the schema has no field wat; there are what; 1 record was written");
+            assertThat(written.output()).contains("value 2: the schema has no field wat; its fields are what; 1 record was written");
             printed = Millrace.command(Duration.ofSeconds(60), "consume", "orders", "--last", "1", "--value-as", "converter", "--url", millrace.url());
             assertThat(printed.output()).isEqualTo("{\"what\":\"plums\"}\n");
         }
