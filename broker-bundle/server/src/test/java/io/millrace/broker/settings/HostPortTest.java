@@ -17,25 +17,25 @@ class HostPortTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            PLAINTEXT://127.0.0.1:9092 | write 127.0.0.1:9092
-            PLAINTEXT://:9092          | begins with a protocol
-            0.0.0.0:9092               | no address to which clients can connect
-            0:9092                     | no address to which clients can connect
-            [::]:9092                  | no address to which clients can connect
-            :::9092                    | no address to which clients can connect
-            [0:0:0:0:0:0:0:0]:9092     | no address to which clients can connect
-            224.0.0.1:9092             | no address to which clients can connect
-            255.255.255.255:9092       | no address to which clients can connect
-            300.1.1.1:9092             | is no address
-            host one:9092              | has a space in it
-            a:9092,b:9092              | write one HOST:PORT
-            SSL://a:9092,SASL://b:9092 | write one HOST:PORT
-            *:9092                     | is no address
-            a..b:9092                  | is no address
-            user@host:9092             | is no address
-            host/path:9092             | is no address
-            :9092                      | is no address
-            host                       | is no address
+            PLAINTEXT://127.0.0.1:9092 | use 127.0.0.1:9092
+            PLAINTEXT://:9092          | starts with a protocol
+            0.0.0.0:9092               | not an address that clients can connect to
+            0:9092                     | not an address that clients can connect to
+            [::]:9092                  | not an address that clients can connect to
+            :::9092                    | not an address that clients can connect to
+            [0:0:0:0:0:0:0:0]:9092     | not an address that clients can connect to
+            224.0.0.1:9092             | not an address that clients can connect to
+            255.255.255.255:9092       | not an address that clients can connect to
+            300.1.1.1:9092             | is not an address
+            host one:9092              | contains a space
+            a:9092,b:9092              | use one HOST:PORT
+            SSL://a:9092,SASL://b:9092 | use one HOST:PORT
+            *:9092                     | is not an address
+            a..b:9092                  | is not an address
+            user@host:9092             | is not an address
+            host/path:9092             | is not an address
+            :9092                      | is not an address
+            host                       | is not an address
             host:                      | has no port
             host:x                     | has no port
             host:-1                    | has no port
