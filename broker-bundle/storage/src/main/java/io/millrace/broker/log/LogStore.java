@@ -323,16 +323,6 @@ public final class LogStore implements AutoCloseable {
         return troubles;
     }
 
-    /** Whether the process before this one closed its logs, so that what was never asked to be durable is there, too. */
-    public boolean wasClosedInOrder() {
-        return closedInOrder;
-    }
-
-    /** Whether this start missed records that had been on stable storage. */
-    public boolean lacksRecords() {
-        return logs.values().stream().anyMatch(SegmentedLog::lacksRecords);
-    }
-
     /** The partitions of which this start missed such records, or the whole log. */
     public Set<TopicPartition> lostPartitions() {
         Set<TopicPartition> lost = new HashSet<>(vanished);
