@@ -40,10 +40,10 @@ class DecidingTest {
         "io.millrace.broker.metadata.ConfigRules",
         "io.millrace.broker.metadata.RecordCodec",
         "io.millrace.broker.control.Controller",
-        "io.millrace.broker.control.OwnLease",
+        "io.millrace.broker.control.LocalLease",
         "io.millrace.broker.quorum.Raft",
         "io.millrace.broker.quorum.Proposals",
-        "io.millrace.broker.quorum.Wishes",
+        "io.millrace.broker.quorum.MembershipChanges",
         "io.millrace.broker.replica.LeaderState",
         "io.millrace.broker.replica.FollowerState",
         "io.millrace.broker.quota.RateMeters",
@@ -60,7 +60,7 @@ class DecidingTest {
         "io.millrace.kernel.archive.EntryName",
         "io.millrace.kernel.jmx.Rate",
         "io.millrace.kernel.session.Sessions",
-        "io.millrace.remote.group.Leader",
+        "io.millrace.remote.group.GroupLeader",
         "io.millrace.streams.checkpoint.Beginning",
         "io.millrace.streams.checkpoint.CheckpointRecords",
         "io.millrace.streams.job.CommitPace",
@@ -77,7 +77,7 @@ class DecidingTest {
         "io.millrace.broker.coordinator.Clockwork",
         "io.millrace.broker.log.SegmentedLog",
         "io.millrace.broker.network.Listener",
-        "io.millrace.broker.quorum.Participant",
+        "io.millrace.broker.quorum.RaftDriver",
         "io.millrace.streams.job.Worker"})
     void whatDoesIsToldFromWhatDecides(String root) {
         assertThat(shellOf(root)).isNotEmpty();

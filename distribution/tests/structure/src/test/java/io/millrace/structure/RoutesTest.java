@@ -57,13 +57,13 @@ class RoutesTest {
                 .filter(type -> !type.isInterface() && type.getAllRawInterfaces().stream().anyMatch(implemented -> implemented.getName().equals("io.millrace.api.http.HttpResource")))
                 .map(JavaClass::getSimpleName).collect(Collectors.toCollection(TreeSet::new));
         assertThat(resources).as("REST resources; add permissions for the routes of a new one, and list it here")
-                .containsExactly("CallersResource", "ConnectRest", "Doorkeeper", "JobsOfAllNodes", "LazyResource", "MetricsResource", "PageData", "PageFiles", "PluginsResource", "RestProxy",
+                .containsExactly("ClusterJobsResource", "ConnectRest", "Doorkeeper", "LazyResource", "MetricsResource", "PageData", "PageFiles", "PerCallerResource", "PluginsResource", "RestProxy",
                         "SessionResource", "StatusResource", "UsersResource", "WaitingResource");
     }
 
     @Test
     void theSecurityPageListsEveryPermission() {
-        Map<String, String> words = Map.of("LOOK", "`Describe`", "CONFIGURATIONS", "`DescribeConfigs`", "OPERATE", "`AlterConfigs`", "ADMINISTER", "`Alter`", "NONE", "none", "OWN", "any login");
+        Map<String, String> words = Map.of("VIEW", "`Describe`", "VIEW_CONFIGS", "`DescribeConfigs`", "OPERATE", "`AlterConfigs`", "ADMINISTER", "`Alter`", "NONE", "none", "AUTHENTICATED", "any ");
         String page = read(PROJECT.resolve("docs/security.md"));
         assertThat(Stream.of(RoutePermissions.Permission.values()).map(Enum::name)).allSatisfy(permission -> assertThat(page).contains("| " + words.get(permission)));
     }
